@@ -15,7 +15,7 @@ interface Page {
 
 interface Rows<Row> { total: number; rows: Row[]; missingBrokers?: number[] }
 interface Problem {
-  level: string; title: string; action: string;
+  level: string; title: string; action: string; check?: string;
   record?: { topic: string; partition: number; offset: number };
 }
 interface Lag { lag: number; behindMs: number; uncommitted: number; incomplete: boolean }
@@ -79,7 +79,7 @@ interface Reads {
   session: { user: string };
   overview: {
     clusterId: string; broker: number; brokers: number; running: number; topics: number; partitions: number;
-    internalPartitions: number; history: TrafficSample[]; traffic: Traffic | null; problems: Problem[];
+    internalPartitions: number; history: TrafficSample[]; traffic: Traffic | null; problems: Problem[]; unchecked: Problem[];
   };
   cluster: { brokers: Broker[]; directories: Disk[] };
   moves: {
@@ -109,7 +109,7 @@ interface Reads {
   schema: SchemaText & { registrations: Rows<Registration> };
   groups: { total: number; groups: Group[]; missingBrokers: number[] };
   group: Group & {
-    nowMs: number; history: number[][]; causes: Problem[]; missingBrokers: number[];
+    nowMs: number; history: number[][]; causes: Problem[]; unchecked: Problem[]; missingBrokers: number[];
     members: { id: string; client: string; host: string; partitions: string[] }[];
     partitions: GroupPartition[];
   };

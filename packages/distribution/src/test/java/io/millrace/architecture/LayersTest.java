@@ -138,10 +138,11 @@ class LayersTest {
                 "protocol\\.(RecordBatchFormat|ShareCountsField|records\\..*)",
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
+                "broker\\.verdict\\..*",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",
-                "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RepairRow|RowJson)",
-                "broker\\.lag\\.(LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|CoordinatedGroups)",
-                "broker\\.tiering\\.(StoreFinding|StoreRow|TieredRow|TieredTotals)");
+                "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RowJson)",
+                "broker\\.lag\\.(StartPoint.*|LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition)",
+                "broker\\.tiering\\.(TieredRow|TieredTotals)");
         noClasses()
                 .that(resideInAnyPackage("io.millrace.console.*..")
                         .and(resideOutsideOfPackages("io.millrace.console.gateway"))

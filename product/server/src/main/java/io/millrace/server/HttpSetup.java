@@ -54,6 +54,7 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
                 metadata.brokerId(),
                 first.name(),
                 metadata.log(),
+                metadata.config(),
                 network.server(),
                 dispatcher,
                 brokers.connections(),

@@ -6,6 +6,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,9 +36,14 @@ public record PartitionStates(long underReplicated, long underMinInSync, long wi
 
     /** Whether a replica is not in sync. Replicas that are being added do not count. */
     public static boolean isUnderReplicated(PartitionImage partition) {
-        return partition.replicas().stream()
-                .anyMatch(replica -> !partition.inSync().contains(replica)
-                        && !partition.reassignment().adding().contains(replica));
+        return isUnderReplicated(
+                partition.replicas(),
+                partition.inSync(),
+                partition.reassignment().adding());
+    }
+
+    public static boolean isUnderReplicated(List<Integer> replicas, List<Integer> inSync, List<Integer> adding) {
+        return replicas.stream().anyMatch(replica -> !inSync.contains(replica) && !adding.contains(replica));
     }
 
     private static boolean isUnderMinInSync(PartitionImage image, @Nullable Partition partition) {

@@ -2,7 +2,7 @@ package io.millrace.cli.cluster;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.cli.command.DescribedMinInSync;
+import io.millrace.cli.report.AdminFacts;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -55,7 +55,7 @@ final class StopCheck {
                         topics.stream().map(topic -> resource(topic.name())).toList())
                 .values();
         return StopObstacle.ofPartitions(
-                brokerId, topics, topic -> DescribedMinInSync.of(await(configs.get(resource(topic)))));
+                brokerId, topics, topic -> AdminFacts.minInSync(await(configs.get(resource(topic)))));
     }
 
     private static ConfigResource resource(String topic) {

@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.cli.command.DescribedMinInSync;
+import io.millrace.broker.verdict.DescribedMinInSync;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -2,7 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.VerifyRow;
-import io.millrace.cli.output.Amounts;
+import io.millrace.system.Amounts;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

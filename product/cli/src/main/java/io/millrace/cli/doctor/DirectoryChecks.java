@@ -1,10 +1,12 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.verdict.BrokerChecks;
+import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.doctor.Diagnosis.Level;
-import io.millrace.cli.output.Amounts;
 import io.millrace.storage.inspect.LogInspection;
+import io.millrace.system.Amounts;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;

@@ -1,12 +1,17 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.broker.verdict.ClusterVerdict;
+import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.broker.verdict.Diagnosis.Level;
+import io.millrace.broker.verdict.GroupChecks;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.MetadataProbe;
 import io.millrace.cli.command.ResultCommand;
-import io.millrace.cli.doctor.Diagnosis.Level;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.report.AdminFacts;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;
@@ -82,7 +87,9 @@ public final class DoctorCommand extends ResultCommand {
         if (observeSeconds != null && observeSeconds < 1) {
             throw new CliException(ExitCode.USAGE, "--observe must be at least 1, but it is " + observeSeconds + '.');
         }
-        var diagnosis = new Diagnosis(this::show);
+        var diagnosis = new Diagnosis(
+                this::show,
+                failure -> String.valueOf(CommandErrors.explain(failure).getMessage()));
         if (data == null) {
             checkCluster(diagnosis);
         } else {
@@ -112,24 +119,24 @@ public final class DoctorCommand extends ResultCommand {
             return; // further checks could only time out
         }
         try (Admin admin = client.admin()) {
+            var facts = new AdminFacts(admin, cluster, unusable);
             if (group != null) {
                 ExaminedGroup examined = ExaminedGroup.read(admin, group);
-                new GroupChecks(diagnosis, admin, examined, this::progress)
-                        .run(Duration.ofSeconds(
-                                observeSeconds == null ? examined.secondsUntilCommit() : observeSeconds));
+                var time = Duration.ofSeconds(observeSeconds == null ? examined.secondsUntilCommit() : observeSeconds);
+                new GroupChecks(diagnosis, examined.facts())
+                        .run(facts, () -> new GroupObserver(admin, examined, this::progress).observe(time));
                 return;
             }
-            new ReplicaChecks(diagnosis, admin, cluster, selected).run(unusable);
-            diagnosis.check("repair", () -> RepairChecks.run(diagnosis, admin, selected));
-            diagnosis.check("unknown logs", () -> UnknownLogChecks.run(diagnosis, admin, selected));
-            var brokers = new BrokerChecks(diagnosis, admin, selected);
-            brokers.run();
-            diagnosis.check("memory", () -> MemoryChecks.run(diagnosis, admin, selected));
-            if (broker == null) {
-                diagnosis.check("consumers", brokers::consumers);
+            if (broker != null
+                    && cluster.brokers().find(broker) == null
+                    && facts.brokers().stream().noneMatch(node -> selected.test(node.id()))) {
+                throw new CliException(
+                        ExitCode.NOT_FOUND,
+                        "The cluster has no such broker. 'millrace cluster status' lists the brokers.");
             }
+            ClusterVerdict.run(diagnosis, facts, broker);
             if (production) {
-                new ProductionChecks(diagnosis, admin, cluster, unusable).run();
+                new ProductionChecks(diagnosis, admin, cluster, unusable).run(facts);
             }
         }
     }
@@ -149,10 +156,13 @@ public final class DoctorCommand extends ResultCommand {
                 finding.level() == Level.OK ? level : finding.level(),
                 finding.check(),
                 Table.printable(finding.text()));
+        Diagnosis.RecordPlace place = finding.place();
+        String action = place == null
+                ? finding.action()
+                : finding.action() + " Show the next record: millrace consume " + place.topic() + " -p "
+                        + place.partition() + " --from " + place.offset() + " -n 1 -e";
         printResult(
-                finding.action().isEmpty()
-                        ? text
-                        : text + '\n' + " ".repeat(21) + "-> " + Table.printable(finding.action()),
+                action.isEmpty() ? text : text + '\n' + " ".repeat(21) + "-> " + Table.printable(action),
                 "level",
                 level,
                 "check",
@@ -160,6 +170,6 @@ public final class DoctorCommand extends ResultCommand {
                 "finding",
                 finding.text(),
                 "action",
-                finding.action());
+                action);
     }
 }

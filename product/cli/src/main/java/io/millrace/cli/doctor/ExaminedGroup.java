@@ -2,6 +2,8 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.broker.verdict.GroupFacts;
+import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.cli.command.CliException;
 import java.util.HashSet;
 import java.util.List;
@@ -16,17 +18,11 @@ import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
-/**
- * The state and the members of a consumer, share or streams group.
- *
- * @param isStandalone whether its consumers assign partitions themselves and commit without joining, as those of Flink do
- */
-record ExaminedGroup(String id, GroupType type, GroupState state, List<Member> members, boolean isStandalone) {
-    record Member(String clientId, String host, Set<TopicPartition> partitions) {}
+/** Reads the members and offsets of a consumer, share or streams group. */
+record ExaminedGroup(String id, GroupFacts facts) {
 
     static ExaminedGroup read(Admin admin, String id) {
         GroupType type = await(admin.listGroups().valid()).stream()
@@ -39,21 +35,32 @@ record ExaminedGroup(String id, GroupType type, GroupState state, List<Member> m
         if (type == GroupType.STREAMS) {
             var group = await(admin.describeStreamsGroups(ids).describedGroups().get(id));
             var members = group.members().stream()
-                    .map(each -> new Member(each.clientId(), each.clientHost(), inputs(group, each)));
-            return new ExaminedGroup(id, type, group.groupState(), members.toList(), false);
+                    .map(each -> member(each.memberId(), each.clientId(), each.clientHost(), inputs(group, each)));
+            return new ExaminedGroup(id, new GroupFacts(type, group.groupState(), members.toList(), false));
         }
         if (type == GroupType.SHARE) {
             var group = await(admin.describeShareGroups(ids).describedGroups().get(id));
             var members = group.members().stream()
-                    .map(each -> new Member(
-                            each.clientId(), each.host(), each.assignment().topicPartitions()));
-            return new ExaminedGroup(id, type, group.groupState(), members.toList(), false);
+                    .map(each -> member(
+                            each.consumerId(),
+                            each.clientId(),
+                            each.host(),
+                            each.assignment().topicPartitions()));
+            return new ExaminedGroup(id, new GroupFacts(type, group.groupState(), members.toList(), false));
         }
         var group = await(admin.describeConsumerGroups(ids).describedGroups().get(id));
         var members = group.members().stream()
-                .map(each -> new Member(
-                        each.clientId(), each.host(), each.assignment().topicPartitions()));
-        return new ExaminedGroup(id, type, group.groupState(), members.toList(), group.isSimpleConsumerGroup());
+                .map(each -> member(
+                        each.consumerId(),
+                        each.clientId(),
+                        each.host(),
+                        each.assignment().topicPartitions()));
+        return new ExaminedGroup(
+                id, new GroupFacts(type, group.groupState(), members.toList(), group.isSimpleConsumerGroup()));
+    }
+
+    private static GroupMember member(String id, String client, String host, Set<TopicPartition> partitions) {
+        return new GroupMember(id, client, host, partitions, partitions.isEmpty());
     }
 
     /** Returns the input partitions of a member's active tasks. */
@@ -72,12 +79,12 @@ record ExaminedGroup(String id, GroupType type, GroupState state, List<Member> m
 
     /** A little more than the default commit interval: 30 s in Kafka Streams, 5 s in a consumer. */
     int secondsUntilCommit() {
-        return type == GroupType.STREAMS ? 35 : 7;
+        return facts.type() == GroupType.STREAMS ? 35 : 7;
     }
 
     /** Reads the committed offsets, or the start offsets of a share group. */
     Map<TopicPartition, Long> offsets(Admin admin) {
-        if (type == GroupType.SHARE) {
+        if (facts.type() == GroupType.SHARE) {
             var listed = admin.listShareGroupOffsets(Map.of(id, new ListShareGroupOffsetsSpec()));
             return present(await(listed.partitionsToOffsetInfo(id)), SharePartitionOffsetInfo::startOffset);
         }

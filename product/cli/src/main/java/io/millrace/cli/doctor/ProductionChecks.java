@@ -3,15 +3,17 @@ package io.millrace.cli.doctor;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
-import io.millrace.cli.command.DescribedMinInSync;
-import io.millrace.cli.doctor.Diagnosis.Level;
-import io.millrace.cli.output.Amounts;
+import io.millrace.broker.verdict.CheckedReports;
+import io.millrace.broker.verdict.ClusterFacts;
+import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.broker.verdict.Diagnosis.Level;
+import io.millrace.cli.report.AdminFacts;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.security.acl.Principals;
+import io.millrace.system.Amounts;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -24,7 +26,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
@@ -46,18 +47,10 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
     /** Machines of one type report slightly different amounts of memory. */
     private static final double HEAP_RATIO_MAX = 1.1;
 
-    void run() {
-        diagnosis.check(
-                "machines",
-                () -> machines(
-                        diagnosis,
-                        await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
-                                .nodes())));
-        diagnosis.check("processes", () -> {
-            ActivityReport<BrokerRow> report = BrokerChecks.read(admin, Subject.BROKERS, "", BrokerRow.class);
-            diagnosis.addForAny(Level.SKIPPED, "Brokers that sent no report", report.missingBrokers().stream(), "");
-            return processes(diagnosis, report.rows());
-        });
+    void run(ClusterFacts facts) {
+        var reports = new CheckedReports(diagnosis, facts, _ -> true);
+        diagnosis.check("machines", () -> machines(diagnosis, facts.brokers()));
+        diagnosis.check("processes", () -> processes(diagnosis, reports.rows(Subject.BROKERS, BrokerRow.class)));
         diagnosis.check("settings", this::settings);
         diagnosis.check("durability", this::durability);
         diagnosis.check(
@@ -192,7 +185,7 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
         topics.keySet().removeIf(name -> !isReplicated(cluster.topics().find(name)));
         warn(
                 topics,
-                config -> DescribedMinInSync.of(config).value() < 2,
+                config -> AdminFacts.minInSync(config).value() < 2,
                 "Topics with min.insync.replicas=1",
                 "Run 'millrace config set min.insync.replicas=2', with --topic for a topic that sets the key itself.");
         return "With acks=all, every topic has a record on two disks before it is acknowledged.";

@@ -1,12 +1,15 @@
 package io.millrace.cli.group;
 
 import io.millrace.broker.activity.OffsetChanges;
+import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
-import io.millrace.cli.record.StartPoint;
+import io.millrace.cli.record.PointOption;
+import io.millrace.cli.report.LogOffsets;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Comparator;
@@ -14,17 +17,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
@@ -100,7 +103,7 @@ final class GroupResetCommand extends AdminCommand {
     }
 
     private Map<TopicPartition, Long> offsetsAtStart(Admin admin, boolean isShareGroup) {
-        StartPoint start = StartPoint.ofOption("--from", from);
+        StartPoint start = PointOption.parse("--from", from);
         Collection<TopicPartition> partitions =
                 topics.isEmpty() ? partitionsRead(admin, isShareGroup) : partitionsOf(admin, topics);
         if (partitions.isEmpty()) {
@@ -121,12 +124,10 @@ final class GroupResetCommand extends AdminCommand {
                     ExitCode.NOT_FOUND,
                     "These partitions do not exist: " + unknown + ". Remove their lines from " + file + '.');
         }
-        Map<TopicPartition, Long> first = list(admin, wanted.keySet(), OffsetSpec.earliest());
-        Map<TopicPartition, Long> end = list(admin, wanted.keySet(), OffsetSpec.latest());
+        Map<TopicPartition, Range> logs = new LogOffsets(admin, wanted.keySet()).ranges();
         Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
         wanted.forEach((partition, offset) -> {
-            long nearest = Math.max(
-                    first.getOrDefault(partition, offset), Math.min(offset, end.getOrDefault(partition, offset)));
+            long nearest = new StartPoint.Offset(offset).offsetIn(Objects.requireNonNull(logs.get(partition)), -1);
             if (nearest != offset) {
                 err().println("millrace: " + partition + " has no offset " + offset + ". The nearest is " + nearest
                         + '.');
@@ -166,34 +167,13 @@ final class GroupResetCommand extends AdminCommand {
 
     private static Map<TopicPartition, Long> offsets(
             Admin admin, Collection<TopicPartition> partitions, StartPoint start) {
-        Map<TopicPartition, Long> first = list(admin, partitions, OffsetSpec.earliest());
-        Map<TopicPartition, Long> end = list(admin, partitions, OffsetSpec.latest());
-        Map<TopicPartition, Long> since = start instanceof StartPoint.Time(long timestampMs)
-                ? list(admin, partitions, OffsetSpec.forTimestamp(timestampMs))
+        var logs = new LogOffsets(admin, partitions);
+        Map<TopicPartition, Range> ranges = logs.ranges();
+        Map<TopicPartition, Long> atTime = start instanceof StartPoint.Time(long timestampMs)
+                ? logs.list(OffsetSpec.forTimestamp(timestampMs), IsolationLevel.READ_UNCOMMITTED)
                 : Map.of();
         Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
-        first.forEach((partition, oldest) -> {
-            long latest = Math.max(oldest, end.getOrDefault(partition, oldest));
-            long found = since.getOrDefault(partition, -1L);
-            long target = switch (start) {
-                case StartPoint.Beginning() -> oldest;
-                case StartPoint.End() -> latest;
-                case StartPoint.Offset(long offset) -> offset;
-                case StartPoint.Last(long records) -> latest - records;
-                case StartPoint.Time _ -> found < 0 ? latest : found;
-            };
-            offsets.put(partition, Math.clamp(target, oldest, latest));
-        });
-        return offsets;
-    }
-
-    private static Map<TopicPartition, Long> list(Admin admin, Collection<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, OffsetSpec> request =
-                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> spec));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        Map<TopicPartition, ListOffsetsResultInfo> found =
-                await(admin.listOffsets(request).all());
-        found.forEach((partition, info) -> offsets.put(partition, info.offset()));
+        ranges.forEach((id, log) -> offsets.put(id, start.offsetIn(log, atTime.getOrDefault(id, -1L))));
         return offsets;
     }
 

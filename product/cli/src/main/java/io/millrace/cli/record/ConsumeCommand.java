@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
@@ -217,12 +218,12 @@ public final class ConsumeCommand extends CliCommand {
         StartPoint end = untilEnd ? new StartPoint.End() : null;
         return new Selection(
                 topic,
-                StartPoint.ofOption("--from", from),
+                PointOption.parse("--from", from),
                 group != null,
                 partitions,
                 filter,
                 count == null ? Long.MAX_VALUE : count,
-                to == null ? end : StartPoint.ofOption("--to", to));
+                to == null ? end : PointOption.parse("--to", to));
     }
 
     private RecordFormatter formatter(CommandDecoding decoding) {

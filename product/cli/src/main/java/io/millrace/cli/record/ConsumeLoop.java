@@ -1,5 +1,7 @@
 package io.millrace.cli.record;
 
+import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
@@ -12,13 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -161,33 +163,15 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     }
 
     private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, StartPoint point) {
-        return switch (point) {
-            case StartPoint.Beginning() -> consumer.beginningOffsets(partitions);
-            case StartPoint.End() -> consumer.endOffsets(partitions);
-            case StartPoint.Offset(long offset) -> offsetsWithinLog(partitions, end -> offset);
-            case StartPoint.Last(long records) -> offsetsWithinLog(partitions, end -> end - records);
-            case StartPoint.Time(long timestampMs) -> offsetsAt(partitions, timestampMs);
-        };
-    }
-
-    /** @param target offset for a partition with a given end offset. Offsets outside of the log become its start or end */
-    private Map<TopicPartition, Long> offsetsWithinLog(
-            Collection<TopicPartition> partitions, LongUnaryOperator target) {
-        Map<TopicPartition, Long> starts = consumer.beginningOffsets(partitions);
+        Map<TopicPartition, Long> starts =
+                point instanceof StartPoint.End ? Map.of() : consumer.beginningOffsets(partitions);
         Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
-        offsets.replaceAll(
-                (partition, end) -> Math.clamp(target.applyAsLong(end), starts.getOrDefault(partition, 0L), end));
-        return offsets;
-    }
-
-    private Map<TopicPartition, Long> offsetsAt(Collection<TopicPartition> partitions, long timestampMs) {
-        Map<TopicPartition, Long> request =
-                partitions.stream().collect(Collectors.toMap(partition -> partition, _ -> timestampMs));
-        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
-        consumer.offsetsForTimes(request).forEach((partition, first) -> {
-            if (first != null) {
-                offsets.put(partition, first.offset());
-            }
+        Map<TopicPartition, OffsetAndTimestamp> atTime = point instanceof StartPoint.Time(long timestampMs)
+                ? consumer.offsetsForTimes(partitions.stream().collect(Collectors.toMap(id -> id, _ -> timestampMs)))
+                : Map.of();
+        offsets.replaceAll((id, end) -> {
+            OffsetAndTimestamp found = atTime.get(id);
+            return point.offsetIn(new Range(starts.getOrDefault(id, 0L), end), found == null ? -1 : found.offset());
         });
         return offsets;
     }

@@ -8,6 +8,7 @@ import io.millrace.cli.registry.CommandDecoding;
 import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.formats.RecordFields;
 import io.millrace.formats.RecordFilter;
+import io.millrace.formats.TextSearch;
 import io.millrace.formats.registry.RecordPart;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
@@ -45,6 +46,7 @@ final class FilterOptions {
 
     private @Nullable RecordFilter expression;
     private @Nullable CommandDecoding decoding;
+    private @Nullable TextSearch search;
     private boolean anyMatched;
     private Optional<String> firstWarning = Optional.empty();
 
@@ -55,6 +57,7 @@ final class FilterOptions {
     /** Checks the options. {@code --where} always reads decoded fields; the other filters do if the user has asked for decoding. */
     void prepare(CommandDecoding chosen) {
         decoding = chosen;
+        search = text == null ? null : new TextSearch(text, false);
         try {
             expression = where == null ? null : RecordFilter.compile(where, chosen.ofAllParts());
         } catch (IllegalArgumentException e) {
@@ -70,7 +73,7 @@ final class FilterOptions {
     boolean matches(ConsumerRecord<byte[], byte[]> next) {
         return headers.stream().allMatch(header -> hasHeader(next, header))
                 && (key == null || Arrays.equals(key.getBytes(UTF_8), content(RecordPart.KEY, next)))
-                && (text == null || contains(content(RecordPart.VALUE, next), text.getBytes(UTF_8)))
+                && (search == null || search.isIn(Utils.wrapNullable(content(RecordPart.VALUE, next))))
                 && (expression == null || satisfies(expression, next));
     }
 
@@ -127,18 +130,6 @@ final class FilterOptions {
         byte[] value = header.substring(equalsSign + 1).getBytes(UTF_8);
         for (Header each : next.headers().headers(header.substring(0, equalsSign))) {
             if (Arrays.equals(value, each.value())) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static boolean contains(byte @Nullable [] value, byte[] searched) {
-        if (value == null) {
-            return false;
-        }
-        for (int at = 0; at <= value.length - searched.length; at++) {
-            if (Arrays.equals(value, at, at + searched.length, searched, 0, searched.length)) {
                 return true;
             }
         }

@@ -2,7 +2,7 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.output.Amounts;
+import io.millrace.system.Amounts;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;

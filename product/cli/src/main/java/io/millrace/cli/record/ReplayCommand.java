@@ -107,12 +107,12 @@ public final class ReplayCommand extends ResultCommand {
         filter.prepare(decoding);
         var selection = new ConsumeCommand.Selection(
                 topic,
-                StartPoint.ofOption("--from", from),
+                PointOption.parse("--from", from),
                 group != null,
                 partitions,
                 filter,
                 Long.MAX_VALUE,
-                StartPoint.ofOption("--to", to));
+                PointOption.parse("--to", to));
         Map<String, Object> config = ConsumeCommand.consumerConfig(client, group);
         config.putIfAbsent(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         var progress = new ProgressLine(err(), !show && Terminal.isStderrTerminal());

@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;

@@ -5,7 +5,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Terminal;
-import io.millrace.cli.output.Amounts;
+import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

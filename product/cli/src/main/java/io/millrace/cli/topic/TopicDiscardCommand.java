@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
 import io.millrace.broker.activity.UnknownLogRow;
-import io.millrace.cli.output.Amounts;
 import io.millrace.monitoring.api.UnknownTopicHandler;
+import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;

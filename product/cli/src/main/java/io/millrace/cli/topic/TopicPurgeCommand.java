@@ -1,9 +1,9 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.record.StartPoint;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.HashMap;

@@ -3,6 +3,7 @@ package io.millrace.cli.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
+import io.millrace.broker.verdict.Diagnosis;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;

@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class FilterOptionsTest {
+    private static final CommandDecoding DECODING =
+            new CommandDecoding(RecordDecoding.WITHOUT_REGISTRY, Set.of(), new PrintWriter(Writer.nullWriter()));
+
     private static ConsumerRecord<byte[], byte[]> next(@Nullable String key, @Nullable String value) {
         return new ConsumerRecord<>("t", 0, 0, bytes(key), bytes(value));
     }
@@ -38,6 +41,7 @@ class FilterOptionsTest {
     void matchesByTextInTheValue() {
         var filter = new FilterOptions();
         filter.text = "grün";
+        filter.prepare(DECODING);
         assertThat(filter.matches(next(null, "{\"farbe\":\"grün\"}"))).isTrue();
         assertThat(filter.matches(next(null, "grü"))).isFalse();
         assertThat(filter.matches(next("grün", null))).isFalse();
@@ -53,9 +57,8 @@ class FilterOptionsTest {
         record.headers().add("source", bytes("a=b"));
         assertThat(filter.matches(record)).isTrue();
         filter.headers = List.of("region");
-        var decoding =
-                new CommandDecoding(RecordDecoding.WITHOUT_REGISTRY, Set.of(), new PrintWriter(Writer.nullWriter()));
-        assertThatThrownBy(() -> filter.prepare(decoding))
+
+        assertThatThrownBy(() -> filter.prepare(DECODING))
                 .isInstanceOf(CliException.class)
                 .hasMessageContaining("NAME=VALUE");
     }

@@ -4,14 +4,13 @@ import io.millrace.broker.activity.ActivityQuery;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.DiskRow;
 import io.millrace.broker.activity.ActivityRows.TrafficRow;
-import io.millrace.broker.activity.DamageRow;
 import io.millrace.broker.activity.PartitionStates;
-import io.millrace.broker.activity.RepairRow;
 import io.millrace.broker.api.RequestStats;
-import io.millrace.broker.tiering.StoreRow;
+import io.millrace.broker.verdict.ClusterVerdict;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.console.view.ProblemNote;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.PartitionImage;
@@ -43,14 +42,13 @@ public record ClusterPage(ConsoleView view) {
         return topics.stream().mapToInt(topic -> topic.partitions().size()).sum();
     }
 
-    /** Traffic and disks are missing if the user may not describe the cluster. */
+    /** Traffic is missing if the user may not describe the cluster. With {@code brief}, the verdict is left out. */
     public JsonObject overview(ConsoleRequest request) throws IOException {
         List<TopicImage> topics = view.topics();
         List<TopicImage> external =
                 topics.stream().filter(topic -> !InternalTopics.contains(topic)).toList();
         boolean seesCluster = view.allowsOnCluster(AclOperation.DESCRIBE);
-        List<DiskRow> disks = seesCluster ? disks() : List.of();
-        return new JsonObject()
+        JsonObject page = new JsonObject()
                 .put("clusterId", view.clusterId())
                 .put("broker", view.brokerId())
                 .put("brokers", view.brokers().size())
@@ -59,27 +57,10 @@ public record ClusterPage(ConsoleView view) {
                 .put("partitions", partitions(external))
                 .put("internalPartitions", partitions(topics) - partitions(external))
                 .put("history", seesCluster && request.flag("history") ? history() : List.of())
-                .put("traffic", seesCluster ? traffic() : null)
-                .put(
-                        "problems",
-                        Problems.find(
-                                view.brokers(),
-                                topics,
-                                disks,
-                                seesCluster ? repairs() : List.of(),
-                                seesCluster ? damage() : List.of(),
-                                seesCluster
-                                        ? view.report(Subject.STORE, "", StoreRow.class)
-                                                .rows()
-                                        : List.of()));
-    }
-
-    private List<RepairRow> repairs() throws IOException {
-        return view.report(Subject.REPAIR, "", RepairRow.class).rows();
-    }
-
-    private List<DamageRow> damage() throws IOException {
-        return view.report(Subject.DAMAGE, "", DamageRow.class).rows();
+                .put("traffic", seesCluster ? traffic() : null);
+        return request.flag("brief")
+                ? page
+                : ProblemNote.addTo(page, "problems", diagnosis -> ClusterVerdict.run(diagnosis, view.facts(), null));
     }
 
     private List<DiskRow> disks() throws IOException {

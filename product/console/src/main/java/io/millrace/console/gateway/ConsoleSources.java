@@ -5,6 +5,7 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.security.acl.ClientAccess;
@@ -24,6 +25,7 @@ public record ConsoleSources(
         int brokerId,
         String listenerName,
         MetadataLog metadata,
+        EffectiveConfig config,
         NetworkServer network,
         RequestDispatcher dispatcher,
         BrokerConnections peers,

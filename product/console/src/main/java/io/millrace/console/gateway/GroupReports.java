@@ -78,6 +78,9 @@ record GroupReports(ConsoleSources sources, ClientAccess access) {
         theirs.forEach(group -> all.listed()
                 .add(new Group(group.groupId(), group.groupState(), group.groupType(), group.protocolType(), broker)));
         all.positions().putAll(new GroupPositionReader(sources.activity().requests(), broker).of(theirs));
+        if (!theirs.stream().allMatch(group -> all.positions().containsKey(group.groupId()))) {
+            all.missingBrokers().add(broker);
+        }
     }
 
     Map<String, List<PartitionLag>> lags(Map<String, Map<TopicPartition, GroupPosition>> positions) {
@@ -91,7 +94,7 @@ record GroupReports(ConsoleSources sources, ClientAccess access) {
         return positions;
     }
 
-    boolean waitsForTransaction(int leader, TopicPartition id, long offset) throws IOException {
+    long stableOffset(int leader, TopicPartition id) throws IOException {
         var request = new DescribeProducersRequestData();
         request.topics()
                 .add(new DescribeProducersRequestData.TopicRequest()
@@ -100,8 +103,10 @@ record GroupReports(ConsoleSources sources, ClientAccess access) {
         return send(leader, (short) 0, request, new DescribeProducersResponseData()).topics().stream()
                 .flatMap(described -> described.partitions().stream())
                 .flatMap(partition -> partition.activeProducers().stream())
-                .anyMatch(producer -> producer.currentTxnStartOffset() >= 0
-                        && producer.currentTxnStartOffset() <= offset + 1); // a marker may lie in between
+                .mapToLong(producer -> producer.currentTxnStartOffset())
+                .filter(offset -> offset >= 0)
+                .min()
+                .orElse(Long.MAX_VALUE);
     }
 
     boolean sees(ResourceType type, String name) {

@@ -1,9 +1,9 @@
 package io.millrace.console.gateway;
 
 import io.millrace.broker.lag.MemberPartitions;
+import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView.Group;
-import io.millrace.console.view.ConsoleView.GroupMember;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
@@ -84,12 +84,11 @@ record MemberRows(GroupReports reports, Group listed) {
     }
 
     private GroupMember row(String id, String client, String host, Stream<TopicPartition> partitions) {
-        return new GroupMember(
-                id,
-                client,
-                host,
-                partitions
-                        .filter(partition -> reports.sees(ResourceType.TOPIC, partition.topic()))
-                        .toList());
+        List<TopicPartition> all = partitions.toList();
+        var visible = all.stream().filter(partition -> reports.sees(ResourceType.TOPIC, partition.topic()));
+        // The workers of Kafka Connect, for example, form a group and share no partitions.
+        boolean consumes =
+                !listed.type().equalsIgnoreCase("classic") || listed.protocol().equals("consumer");
+        return new GroupMember(id, client, host, visible.toList(), consumes && all.isEmpty());
     }
 }

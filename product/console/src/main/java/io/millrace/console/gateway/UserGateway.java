@@ -12,6 +12,8 @@ import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.RemoteLeaders;
 import io.millrace.broker.quota.ClientLimits;
 import io.millrace.broker.quota.QuotaLimit;
+import io.millrace.broker.verdict.ClusterFacts;
+import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
@@ -361,6 +363,11 @@ public final class UserGateway implements ConsoleView {
     }
 
     @Override
+    public ClusterFacts facts() {
+        return new UserFacts(this, groups, image(), sources.config());
+    }
+
+    @Override
     public Groups groups(Predicate<String> ids) {
         return groups.read(ids);
     }
@@ -377,8 +384,8 @@ public final class UserGateway implements ConsoleView {
     }
 
     @Override
-    public boolean waitsForTransaction(TopicPartition id, long offset) throws IOException {
+    public long stableOffset(TopicPartition id) throws IOException {
         requireVisible(id.topic());
-        return groups.waitsForTransaction(leader(id), id, offset);
+        return groups.stableOffset(leader(id), id);
     }
 }

@@ -3,15 +3,16 @@ package io.millrace.console.groups;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.lag.GroupPosition;
 import io.millrace.broker.lag.LagTotal;
+import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
-import io.millrace.console.view.ConsoleView.GroupMember;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
+import io.millrace.console.view.ProblemNote;
 import io.millrace.protocol.ShareCountsField;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -88,15 +89,12 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
         List<GroupMember> members = view.members(group);
         Map<TopicPartition, ShareCountsField> counts =
                 group.isShare() ? new ShareOffsets(view, id).counts(lags) : Map.of();
-        return json(group, found, lags)
+        var causes = new LagCauses(view, history, group, members);
+        return ProblemNote.addTo(json(group, found, lags), "causes", diagnosis -> causes.find(diagnosis, lags))
                 .put("missingBrokers", positions.containsKey(id) ? List.of() : List.of(group.coordinator()))
                 .put("members", members)
                 .put("nowMs", System.currentTimeMillis())
                 .put("history", history.of(id, view::seesTopic))
-                .put(
-                        "causes",
-                        new LagCauses(view, history, group, members)
-                                .find(positions.getOrDefault(id, Map.of()).keySet(), lags))
                 .put(
                         "partitions",
                         lags.stream()

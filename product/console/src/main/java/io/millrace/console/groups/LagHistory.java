@@ -40,8 +40,9 @@ public final class LagHistory {
         List<TopicLag> all = new ArrayList<>();
         Map<Position, Long> seen = new HashMap<>();
         groups.forEach((group, lags) -> {
-            List<PartitionLag> behind =
-                    lags.stream().filter(lag -> lag.records() > 0).toList();
+            List<PartitionLag> behind = lags.stream()
+                    .filter(lag -> lag.records() > 0 || lag.isLeftOut())
+                    .toList();
             LagTotal.byTopic(lags).forEach((topic, part) -> {
                 LagTotal total = LagTotal.of(part);
                 all.add(new TopicLag(

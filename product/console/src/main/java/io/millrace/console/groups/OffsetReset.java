@@ -1,8 +1,8 @@
 package io.millrace.console.groups;
 
-import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.lag.GroupPosition;
 import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
@@ -23,12 +23,8 @@ import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
 import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.message.OffsetFetchRequestData;
-import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
-import org.jspecify.annotations.Nullable;
 
 /** Sets the committed offsets of a group in one topic, or the start offsets of a share group, or shows what would change. */
 public record OffsetReset(ConsoleView view) {
@@ -47,8 +43,14 @@ public record OffsetReset(ConsoleView view) {
         int coordinator = GroupCoordinators.find(view, group);
         Groups found = view.groups(group::equals);
         boolean isShare = found.listed().stream().anyMatch(Group::isShare);
-        Map<TopicPartition, Long> before =
-                isShare ? startOffsets(found.positions().getOrDefault(group, Map.of())) : committed(coordinator, group);
+        Map<TopicPartition, GroupPosition> positions = found.positions().getOrDefault(group, Map.of());
+        boolean isKnown = positions.isEmpty()
+                ? !found.missingBrokers().contains(coordinator)
+                : positions.values().stream().allMatch(GroupPosition::isReadable);
+        if (!isKnown && request.text("to").equals("shift")) {
+            throw new ConsoleException("The present offsets of group " + group + " cannot be read. Try again later");
+        }
+        Map<TopicPartition, Long> before = offsets(positions);
         Map<TopicPartition, Range> ranges = view.ranges(partitions);
         Map<TopicPartition, Long> targets = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
         for (TopicPartition partition : partitions) {
@@ -56,7 +58,8 @@ public record OffsetReset(ConsoleView view) {
             if (range == null) {
                 throw new ConsoleException("Partition " + partition + " is not available. Try again later");
             }
-            targets.put(partition, target(request, partition, range, before.get(partition)));
+            StartPoint target = target(request, before.getOrDefault(partition, range.end()));
+            targets.put(partition, view.offsetOf(target, partition, range));
         }
         boolean apply = request.flag("apply");
         if (apply && isShare) {
@@ -77,20 +80,19 @@ public record OffsetReset(ConsoleView view) {
         return new JsonObject().put("applied", apply).put("partitions", rows);
     }
 
-    private long target(ConsoleRequest request, TopicPartition partition, Range range, @Nullable Long before)
-            throws ConsoleException, IOException {
-        long wanted = switch (request.text("to")) {
-            case "earliest" -> range.start();
-            case "latest" -> range.end();
-            case "offset" -> request.number("value", range.start());
-            case "shift" -> (before == null ? range.end() : before) + request.number("value", 0);
-            case "time" -> view.offsetAt(partition, request.number("value", 0));
+    private static StartPoint target(ConsoleRequest request, long before) throws ConsoleException {
+        return switch (request.text("to")) {
+            case "earliest" -> new StartPoint.Beginning();
+            case "latest" -> new StartPoint.End();
+            case "offset" -> new StartPoint.Offset(request.number("value", 0));
+            case "shift" ->
+                new StartPoint.Offset(before + Math.min(request.number("value", 0), Long.MAX_VALUE - before));
+            case "time" -> new StartPoint.Time(request.number("value", 0));
             default -> throw new ConsoleException("Choose where the group continues");
         };
-        return Math.clamp(wanted, range.start(), Math.max(range.start(), range.end()));
     }
 
-    private static Map<TopicPartition, Long> startOffsets(Map<TopicPartition, GroupPosition> positions) {
+    private static Map<TopicPartition, Long> offsets(Map<TopicPartition, GroupPosition> positions) {
         return positions.entrySet().stream()
                 .filter(position -> position.getValue().hasOffset())
                 .collect(Collectors.toMap(
@@ -100,17 +102,6 @@ public record OffsetReset(ConsoleView view) {
     static ConsoleException hasMembers(String group) {
         return new ConsoleException(
                 "Group " + group + " has active members. Stop its consumers, then reset the offsets");
-    }
-
-    private Map<TopicPartition, Long> committed(int coordinator, String group) throws IOException {
-        OffsetFetchResponseData response = view.send(
-                coordinator,
-                OFFSETS_VERSION,
-                new OffsetFetchRequestData()
-                        .setGroups(List.of(
-                                new OffsetFetchRequestGroup().setGroupId(group).setTopics(null))),
-                new OffsetFetchResponseData());
-        return CoordinatedGroups.offsets(response.groups().getFirst());
     }
 
     private void commit(int coordinator, String group, Map<TopicPartition, Long> targets)

@@ -1,6 +1,7 @@
 package io.millrace.console.records;
 
 import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.console.records.NewestMatches.Position;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
@@ -137,21 +138,19 @@ public record RecordsPage(ConsoleView view) {
         return switch (request.flag("backwards") ? request.find("from").orElse("newest") : "") {
             case "newest" -> new Range(log.start(), end);
             case "offset" -> new Range(log.start(), Math.clamp(request.number("value", end), -1, end - 1) + 1);
-            default -> new Range(start(request, id, log, limit), end);
+            default -> new Range(view.offsetOf(start(request, limit), id, log), end);
         };
     }
 
-    private long start(ConsoleRequest request, TopicPartition partition, Range range, int limit)
-            throws ConsoleException, IOException {
-        long start = switch (request.find("from").orElse("newest")) {
-            case "newest" -> range.end() - limit;
-            case "live" -> range.end();
-            case "oldest" -> range.start();
-            case "offset" -> request.number("value", range.start());
-            case "time" -> view.offsetAt(partition, request.number("value", 0));
+    private static StartPoint start(ConsoleRequest request, int limit) throws ConsoleException {
+        return switch (request.find("from").orElse("newest")) {
+            case "newest" -> new StartPoint.Last(limit);
+            case "live" -> new StartPoint.End();
+            case "oldest" -> new StartPoint.Beginning();
+            case "offset" -> new StartPoint.Offset(request.number("value", 0));
+            case "time" -> new StartPoint.Time(request.number("value", 0));
             default -> throw new ConsoleException("Choose where to start reading");
         };
-        return Math.clamp(start, range.start(), Math.max(range.start(), range.end()));
     }
 
     private static String cursor(Map<TopicPartition, Range> unread, Map<Integer, Long> times) {

@@ -3,6 +3,7 @@ package io.millrace.console.records;
 import io.millrace.formats.DecodedBytes;
 import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.TextSearch;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.RecordPart;
 import java.nio.ByteBuffer;
@@ -21,28 +22,25 @@ import org.jspecify.annotations.Nullable;
 final class TextFilter {
     private static final int DECODED_CHARACTERS_MAX = 8 << 20;
 
-    private final byte[] wanted;
+    private final TextSearch wanted;
     private final RecordDecoding decoding;
     private @Nullable String problem;
 
     /** @param text empty to match all records */
     TextFilter(String text, RecordDecoding decoding) {
         this.decoding = decoding;
-        this.wanted = text.getBytes(StandardCharsets.UTF_8);
-        for (int i = 0; i < wanted.length; i++) {
-            wanted[i] = lower(wanted[i]);
-        }
+        this.wanted = new TextSearch(text, true);
     }
 
     boolean matches(Record entry) {
         return isEmpty()
-                || contains(searched(RecordPart.VALUE, decoding.value(), entry.value(), entry))
-                || contains(searched(RecordPart.KEY, decoding.key(), entry.key(), entry))
+                || wanted.isIn(searched(RecordPart.VALUE, decoding.value(), entry.value(), entry))
+                || wanted.isIn(searched(RecordPart.KEY, decoding.key(), entry.key(), entry))
                 || matches(entry.headers());
     }
 
     boolean isEmpty() {
-        return wanted.length == 0;
+        return wanted.isEmpty();
     }
 
     /** A sentence about the records of which only the bytes could be searched. */
@@ -72,29 +70,11 @@ final class TextFilter {
 
     private boolean matches(Header[] headers) {
         for (Header header : headers) {
-            if (contains(ByteBuffer.wrap(header.key().getBytes(StandardCharsets.UTF_8)))
-                    || (header.value() != null && contains(ByteBuffer.wrap(header.value())))) {
+            if (wanted.isIn(ByteBuffer.wrap(header.key().getBytes(StandardCharsets.UTF_8)))
+                    || (header.value() != null && wanted.isIn(ByteBuffer.wrap(header.value())))) {
                 return true;
             }
         }
         return false;
-    }
-
-    private boolean contains(@Nullable ByteBuffer bytes) {
-        int last = bytes == null ? -1 : bytes.limit() - wanted.length;
-        for (int at = bytes == null ? 0 : bytes.position(); bytes != null && at <= last; at++) {
-            int matched = 0;
-            while (matched < wanted.length && lower(bytes.get(at + matched)) == wanted[matched]) {
-                matched++;
-            }
-            if (matched == wanted.length) {
-                return true;
-            }
-        }
-        return false;
-    }
-
-    private static byte lower(byte c) {
-        return c >= 'A' && c <= 'Z' ? (byte) (c + ('a' - 'A')) : c;
     }
 }

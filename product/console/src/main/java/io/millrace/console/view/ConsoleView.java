@@ -5,6 +5,9 @@ import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.lag.GroupPosition;
 import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.lag.StartPoint;
+import io.millrace.broker.verdict.ClusterFacts;
+import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
@@ -58,8 +61,6 @@ public interface ConsoleView {
             Map<String, Map<TopicPartition, GroupPosition>> positions,
             Set<Integer> missingBrokers) {}
 
-    record GroupMember(String id, String client, String host, List<TopicPartition> partitions) {}
-
     String user();
 
     /** Unlike {@link #require}, this records no refusal in the audit log. */
@@ -91,6 +92,10 @@ public interface ConsoleView {
 
     /** Finds the first record that is not older than a timestamp, or else the end of the partition. */
     long offsetAt(TopicPartition id, long timestampMs) throws IOException;
+
+    default long offsetOf(StartPoint point, TopicPartition id, Range log) throws IOException {
+        return point.offsetIn(log, point instanceof StartPoint.Time(long timestampMs) ? offsetAt(id, timestampMs) : -1);
+    }
 
     /**
      * Fetches at most so many bytes, from the batch that contains an offset. The last batch may be incomplete, also if it is the first.
@@ -165,14 +170,17 @@ public interface ConsoleView {
     /** @param argument as in an {@code ActivityQuery} */
     <R extends Record> ActivityReport<R> report(Subject subject, String argument, Class<R> row) throws IOException;
 
+    /** For one verdict. A missing permission skips checks, and is no refusal for the audit log. */
+    ClusterFacts facts();
+
     Groups groups(Predicate<String> ids);
 
     Map<String, List<PartitionLag>> lags(Map<String, Map<TopicPartition, GroupPosition>> positions);
 
     List<GroupMember> members(Group group) throws ConsoleException, IOException;
 
-    /** Whether consumers with {@code read_committed} cannot pass an offset, because a transaction is open. */
-    boolean waitsForTransaction(TopicPartition id, long offset) throws IOException;
+    /** The first offset of the oldest open transaction; {@link Long#MAX_VALUE} if there is none. */
+    long stableOffset(TopicPartition id) throws IOException;
 
     static List<TopicPartition> partitions(TopicImage topic) {
         return IntStream.range(0, topic.partitions().size())

@@ -1,11 +1,39 @@
 package io.millrace.console.view;
 
-/** Builds the JSON of a problem: what is wrong, and what to do about it. */
+import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.broker.verdict.Diagnosis.Finding;
+import io.millrace.broker.verdict.Diagnosis.Level;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** Builds the JSON of a verdict: what is wrong and what to do about it, and what was not checked. */
 public final class ProblemNote {
     private ProblemNote() {}
 
-    /** @param level error or warning */
-    public static JsonObject of(String level, String title, String action) {
-        return new JsonObject().put("level", level).put("title", title).put("action", action);
+    /** Runs checks. Adds their errors and then their warnings to a page as {@code field}, and the skipped ones as {@code unchecked}. */
+    public static JsonObject addTo(JsonObject page, String field, Consumer<Diagnosis> checks) {
+        List<Finding> findings = new ArrayList<>();
+        checks.accept(new Diagnosis(findings::add));
+        return page.put(field, json(findings, Level.ERROR, Level.WARNING))
+                .put("unchecked", json(findings, Level.SKIPPED));
+    }
+
+    private static List<JsonObject> json(List<Finding> findings, Level... levels) {
+        return Stream.of(levels)
+                .flatMap(level -> findings.stream().filter(finding -> finding.level() == level))
+                .map(ProblemNote::json)
+                .toList();
+    }
+
+    private static JsonObject json(Finding finding) {
+        JsonObject note = new JsonObject()
+                .put("level", finding.level().name().toLowerCase(Locale.ROOT))
+                .put("title", finding.text().replaceFirst("\\.$", ""))
+                .put("action", finding.action())
+                .put("check", finding.check());
+        return finding.place() == null ? note : note.put("record", finding.place());
     }
 }

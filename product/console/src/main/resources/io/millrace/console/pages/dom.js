@@ -135,3 +135,7 @@ export const bar = (share, label) => h('span', { class: 'bar' },
 /** @param {Problem} problem */
 export const problem = ({ level, title, action, record }) => h('div', { class: `problem ${level}` }, h('strong', {}, title),
   h('p', {}, action, ' ', record && recordLink('Show the next record', record.topic, record.partition, record.offset)));
+
+/** Names the skipped checks, with one line for each reason. @param {Problem[]} skipped */
+export const unchecked = skipped => [...new Set(skipped.map(each => each.title))].map(reason =>
+  note(`Not checked in full: ${skipped.filter(each => each.title === reason).map(each => each.check).join(', ')}. ${reason}.`));

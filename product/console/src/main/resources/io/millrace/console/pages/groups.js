@@ -1,6 +1,6 @@
 import { get, post } from './api.js';
 import { chart } from './chart.js';
-import { h, show, button, card, figures, heading, link, missing, problem, recordLink, report, some, table, tag } from './dom.js';
+import { h, show, button, card, figures, heading, link, missing, problem, recordLink, report, some, table, tag, unchecked } from './dom.js';
 import { behind, duration, lag, number, words } from './format.js';
 import { ask, askWithPreview, field, input, searchBox, select } from './forms.js';
 import { live } from './live.js';
@@ -40,6 +40,7 @@ export function group(page) {
     return [
       missing(group.missingBrokers, 'the offsets are'),
       group.causes.map(problem),
+      unchecked(group.unchecked),
       figures({
         State: [state(group), ' ', tag(words(group.type))],
         Members: number(group.members.length),

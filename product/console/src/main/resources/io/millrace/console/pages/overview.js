@@ -1,5 +1,5 @@
 import { get } from './api.js';
-import { h, card, figures, heading, link, missing, note, problem, table } from './dom.js';
+import { h, card, figures, heading, link, missing, note, problem, table, unchecked } from './dom.js';
 import { behind, bytes, lag, number, rate } from './format.js';
 import { live } from './live.js';
 import { total, traffic } from './traffic.js';
@@ -11,11 +11,9 @@ export function overview(page) {
   /** @type {TrafficSample[]} */
   let samples = [];
   const state = live(page, async () => {
-    const now = await get('overview', { history: samples.length === 0 });
+    const now = await get('overview', { brief: true, history: samples.length === 0 });
     if (now.traffic) samples = [...now.history, ...samples.slice(-POINTS), now.traffic];
-    const healthy = `All brokers are running and all replicas are in sync.${now.traffic ? ' The disks have space.' : ''}`;
     return [
-      now.problems.length ? now.problems.map(problem) : problem({ level: 'good', title: 'The cluster is healthy', action: healthy }),
       figures({
         'Brokers running': `${now.running} of ${now.brokers}`,
         Topics: number(now.topics),
@@ -25,8 +23,15 @@ export function overview(page) {
       now.traffic && card('Traffic', traffic(samples, now.traffic), note(`Cluster ${now.clusterId}, seen from broker ${now.broker}`)),
     ];
   }, 2000);
-  return [heading('Overview'), state, h('div', { class: 'halves' },
+  return [heading('Overview'), live(page, verdict), state, h('div', { class: 'halves' },
     card('Groups with the most lag', live(page, laggingGroups)), card('Topics that grow fastest', live(page, growingTopics)))];
+}
+
+async function verdict() {
+  const now = await get('overview');
+  const title = now.unchecked.length ? 'No problem was found, but some checks were skipped' : 'The cluster is healthy';
+  const action = "'millrace doctor' also tests the advertised addresses and the object store, and searches for lost files.";
+  return [now.problems.length ? now.problems.map(problem) : problem({ level: 'good', title, action }), unchecked(now.unchecked)];
 }
 
 async function laggingGroups() {

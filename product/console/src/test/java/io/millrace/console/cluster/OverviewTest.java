@@ -5,23 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.activity.ActivityRows.TrafficRow;
 import io.millrace.console.cluster.TrafficHistory.Sample;
 import java.util.List;
-import java.util.Set;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Test;
 
 class OverviewTest {
-    @Test
-    void countsInternalPartitionsSeparately() {
-        Set<String> internal = Set.of("__consumer_offsets");
-        var orders = new TopicPartition("orders", 0);
-        var offsets = List.of(new TopicPartition("__consumer_offsets", 0), new TopicPartition("__consumer_offsets", 1));
-
-        assertThat(Problems.named(List.of(offsets.getFirst(), offsets.getLast(), orders), internal))
-                .isEqualTo(
-                        "1 partition (orders-0) and 2 internal partitions (__consumer_offsets-0, __consumer_offsets-1)");
-        assertThat(Problems.named(offsets, internal)).startsWith("2 internal partitions");
-    }
-
     /** Broker 2 has restarted, and broker 3 is too old to keep samples. */
     @Test
     void matchesSamplesOfBrokersFromTheNewestOn() {

@@ -157,7 +157,12 @@ class ConsoleAccessTest {
         for (String change : changes.split(" ", -1)) {
             assertThat(user.send(change, body)).as(change).startsWith("403");
         }
-        assertThat(user.get("overview?history=true")).contains("'topics':0", "'traffic':null", "'history':[]");
+        assertThat(user.get("overview?history=true"))
+                .contains(
+                        "'topics':0",
+                        "'traffic':null",
+                        "'history':[]",
+                        "needs the operation DESCRIBE on the cluster','action':'','check':'quorum'");
     }
 
     @Test

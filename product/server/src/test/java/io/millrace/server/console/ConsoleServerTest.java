@@ -140,7 +140,7 @@ class ConsoleServerTest {
                 console.awaitText(page, "'lag':0,'behindMs':0,'uncommitted':1");
             }
             assertThat(console.get("group?group=starting"))
-                    .contains("no offset in 1 of")
+                    .contains("has no offset: assigned-")
                     .doesNotContain("were deleted");
         }
     }

@@ -1,4 +1,4 @@
-package io.millrace.cli.doctor;
+package io.millrace.broker.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

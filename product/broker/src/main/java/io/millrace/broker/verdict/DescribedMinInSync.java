@@ -1,9 +1,6 @@
-package io.millrace.cli.command;
+package io.millrace.broker.verdict;
 
 import io.millrace.metadata.MinInSyncDefault;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.TopicConfig;
 
 /**
  * The min.insync.replicas of a topic in a DescribeConfigs response.
@@ -11,10 +8,6 @@ import org.apache.kafka.common.config.TopicConfig;
  * @param isDefault whether it is set nowhere. The value is then that of the partitions with the most replicas
  */
 public record DescribedMinInSync(int value, boolean isDefault) {
-    public static DescribedMinInSync of(Config topic) {
-        ConfigEntry entry = topic.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
-        return new DescribedMinInSync(Integer.parseInt(entry.value()), entry.isDefault());
-    }
 
     /** Whether a partition with this many replicas would need more of them in sync in a new cluster. */
     public boolean isOlderDefault(int replicas) {

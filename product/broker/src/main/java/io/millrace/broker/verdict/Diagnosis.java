@@ -1,6 +1,5 @@
-package io.millrace.cli.doctor;
+package io.millrace.broker.verdict;
 
-import io.millrace.cli.command.CommandErrors;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -8,16 +7,18 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
 
 /** Runs checks one after the other, and passes on their findings. A check that fails does not stop the next one. */
-final class Diagnosis {
+public final class Diagnosis {
     private static final int NAMED_MAX = 5;
 
-    enum Level {
+    public enum Level {
         OK,
         HINT,
         SKIPPED,
@@ -25,24 +26,49 @@ final class Diagnosis {
         ERROR
     }
 
-    /** @param action empty if there is nothing to do */
-    record Finding(Level level, String check, String text, String action) {}
+    public record RecordPlace(String topic, int partition, long offset) {}
+
+    /**
+     * @param action empty if there is nothing to do
+     * @param place the record at which a consumer is stuck
+     */
+    public record Finding(
+            Level level,
+            String check,
+            String text,
+            String action,
+            @Nullable RecordPlace place) {}
 
     /** Reports its problems to the diagnosis, and returns the sentence that applies if it found none; empty if the check does not apply. */
     @FunctionalInterface
-    interface Check {
+    public interface Check {
         String run() throws IOException;
     }
 
+    /** Skips the running check. The message is the reason. */
+    public static final class NotChecked extends KafkaException {
+        private static final long serialVersionUID = 1;
+
+        public NotChecked(String reason) {
+            super(reason);
+        }
+    }
+
     private final Consumer<Finding> output;
+    private final Function<KafkaException, String> explanation;
     private final List<Level> levels = new ArrayList<>();
     private String running = "";
 
-    Diagnosis(Consumer<Finding> output) {
+    public Diagnosis(Consumer<Finding> output) {
+        this(output, failure -> String.valueOf(failure.getMessage()));
+    }
+
+    public Diagnosis(Consumer<Finding> output, Function<KafkaException, String> explanation) {
+        this.explanation = explanation;
         this.output = output;
     }
 
-    void check(String name, Check check) {
+    public void check(String name, Check check) {
         running = name;
         int before = levels.size();
         try {
@@ -50,30 +76,34 @@ final class Diagnosis {
             if (levels.size() == before && !fine.isEmpty()) {
                 add(Level.OK, fine, "");
             }
-        } catch (AuthorizationException | UnsupportedVersionException e) {
-            add(Level.SKIPPED, String.valueOf(CommandErrors.explain(e).getMessage()), "");
+        } catch (AuthorizationException | UnsupportedVersionException | NotChecked e) {
+            add(Level.SKIPPED, explanation.apply(e), "");
         } catch (KafkaException e) {
-            error(String.valueOf(CommandErrors.explain(e).getMessage()), "");
+            error(explanation.apply(e), "");
         } catch (IOException | UncheckedIOException e) {
             error("Cannot read the files: " + e + '.', "Run this as the broker's user, and check the disk.");
         }
     }
 
-    void warning(String text, String action) {
+    public void warning(String text, String action) {
         add(Level.WARNING, text, action);
     }
 
-    void error(String text, String action) {
+    public void error(String text, String action) {
         add(Level.ERROR, text, action);
     }
 
-    void add(Level level, String text, String action) {
+    public void add(Level level, String text, String action) {
+        add(level, text, action, null);
+    }
+
+    void add(Level level, String text, String action, @Nullable RecordPlace place) {
         levels.add(level);
-        output.accept(new Finding(level, running, text, action));
+        output.accept(new Finding(level, running, text, action, place));
     }
 
     /** Reports one finding for all names, if there are any. */
-    void addForAny(Level level, String problem, Stream<?> names, String action) {
+    public void addForAny(Level level, String problem, Stream<?> names, String action) {
         Comparator<String> internalLast = Comparator.comparing(name -> name.startsWith("__"));
         List<String> all = names.map(String::valueOf)
                 .sorted(internalLast.thenComparing(Comparator.naturalOrder()))
@@ -87,7 +117,7 @@ final class Diagnosis {
         }
     }
 
-    int count(Level level) {
+    public int count(Level level) {
         return Collections.frequency(levels, level);
     }
 }

@@ -1,17 +1,14 @@
-package io.millrace.cli.doctor;
+package io.millrace.broker.verdict;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.DamageRow;
 import io.millrace.broker.activity.LogFileRow;
-import io.millrace.cli.doctor.Diagnosis.Level;
-import io.millrace.cli.report.ActivityClient;
+import io.millrace.broker.verdict.Diagnosis.Level;
 import java.util.Comparator;
 import java.util.List;
-import java.util.function.IntPredicate;
 import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.Admin;
 
 /** Checks the damaged records that the brokers know of. */
 final class DamageChecks {
@@ -21,13 +18,15 @@ final class DamageChecks {
     private DamageChecks() {}
 
     /** @param brokers the brokers that have sent their state */
-    static String run(Diagnosis diagnosis, Admin admin, IntPredicate selected, List<BrokerRow> brokers) {
-        checkFiles(diagnosis, admin, selected);
+    static String run(Diagnosis diagnosis, CheckedReports reports, List<BrokerRow> brokers) {
+        if (reports.facts().startsTests()) {
+            checkFiles(diagnosis, reports);
+        }
         List<Integer> all = brokers.stream().map(BrokerRow::broker).toList();
-        ActivityReport<DamageRow> report = ActivityClient.find(admin, Subject.DAMAGE, "", DamageRow.class)
+        ActivityReport<DamageRow> report = reports.facts()
+                .report(Subject.DAMAGE, "", DamageRow.class)
                 .orElse(new ActivityReport<>(List.of(), all, false));
-        List<DamageRow> rows = report.rows().stream()
-                .filter(row -> selected.test(row.broker()))
+        List<DamageRow> rows = reports.ofSelected(report, DamageRow::broker).stream()
                 .sorted(Comparator.comparing(DamageRow::repairsItself))
                 .toList();
         rows.stream()
@@ -43,10 +42,7 @@ final class DamageChecks {
                 earlierDamage(diagnosis, broker, report.missingBrokers().contains(broker.broker()));
             }
         }
-        List<Integer> missing =
-                report.missingBrokers().stream().filter(selected::test).toList();
-        return "No damaged records are known."
-                + (missing.isEmpty() ? "" : " Brokers that did not report theirs: " + missing + '.');
+        return "No damaged records are known.";
     }
 
     private static void earlierDamage(Diagnosis diagnosis, BrokerRow broker, boolean isUnknown) {
@@ -62,13 +58,13 @@ final class DamageChecks {
     }
 
     /** Comes first, because the search adds lost segments to the known damage. */
-    private static void checkFiles(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
+    private static void checkFiles(Diagnosis diagnosis, CheckedReports reports) {
         List<LogFileRow> rows;
         int requests = 0;
         do {
-            rows = ActivityClient.find(admin, Subject.FILES, "", LogFileRow.class).stream()
+            rows = reports.facts().report(Subject.FILES, "", LogFileRow.class).stream()
                     .flatMap(report -> report.rows().stream())
-                    .filter(row -> selected.test(row.broker()))
+                    .filter(row -> reports.selected().test(row.broker()))
                     .toList();
             requests++;
         } while (requests < SEARCH_REQUESTS_MAX

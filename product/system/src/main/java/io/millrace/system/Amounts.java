@@ -1,4 +1,4 @@
-package io.millrace.cli.output;
+package io.millrace.system;
 
 import java.time.Duration;
 import java.time.Instant;

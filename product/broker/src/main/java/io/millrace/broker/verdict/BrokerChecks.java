@@ -1,38 +1,37 @@
-package io.millrace.cli.doctor;
+package io.millrace.broker.verdict;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.ActivityRows.DiskRow;
-import io.millrace.broker.activity.ActivityRows.LagRow;
-import io.millrace.cli.doctor.Diagnosis.Level;
-import io.millrace.cli.output.Amounts;
-import io.millrace.cli.report.ActivityClient;
+import io.millrace.broker.verdict.Diagnosis.Level;
+import io.millrace.system.Amounts;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntPredicate;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** Checks the activity reports of the brokers. */
-record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
+public record BrokerChecks(Diagnosis diagnosis, CheckedReports reports) {
     private static final long CLOCK_DIFFERENCE_MS_MAX = 2_000;
     private static final Duration RENEWAL = Duration.ofDays(30);
     private static final Duration FORECAST = Duration.ofDays(1);
     /** A shorter trend is mostly noise. */
     private static final Duration TREND_MIN = Duration.ofMinutes(10);
 
-    static final Duration LAG_MAX = Duration.ofMinutes(10);
     private static final String MAKE_ROOM =
             "Add space, or shorten the retention of large topics: 'millrace topic top --by size'.";
 
     void run() {
+        ClusterFacts facts = reports.facts();
+        IntPredicate selected = reports.selected();
         List<BrokerRow> brokers = new ArrayList<>();
-        long askedMs = System.currentTimeMillis();
+        long askedMs = facts.nowMs();
         diagnosis.check("readiness", () -> {
-            ActivityReport<BrokerRow> report = read(admin, Subject.BROKERS, "", BrokerRow.class);
+            ActivityReport<BrokerRow> report = reports.read(Subject.BROKERS, BrokerRow.class);
             report.rows().stream().filter(row -> selected.test(row.broker())).forEach(brokers::add);
             diagnosis.addForAny(
                     Level.WARNING,
@@ -42,26 +41,20 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
             brokers.forEach(this::readiness);
             return "Every broker is ready.";
         });
-        long answeredMs = System.currentTimeMillis();
-        if (!brokers.isEmpty()) {
-            diagnosis.check("configuration", () -> configuration(brokers));
-            diagnosis.check("clocks", () -> clocks(diagnosis, brokers, askedMs, answeredMs));
-            diagnosis.check("certificates", () -> certificates(diagnosis, brokers, answeredMs));
-            diagnosis.check(
-                    "disks",
-                    () -> disks(
-                            diagnosis,
-                            read(admin, Subject.DISKS, "", DiskRow.class).rows().stream()
-                                    .filter(row -> selected.test(row.broker()))
-                                    .toList()));
-            diagnosis.check("records", () -> DamageChecks.run(diagnosis, admin, selected, brokers));
-            new StoreChecks(diagnosis, admin, selected).run();
-        }
+        long answeredMs = facts.nowMs();
+        Map<String, Diagnosis.Check> checks = new LinkedHashMap<>();
+        checks.put("configuration", () -> configuration(brokers));
+        checks.put("clocks", () -> clocks(diagnosis, brokers, askedMs, answeredMs, facts.clockName()));
+        checks.put("certificates", () -> certificates(diagnosis, brokers, answeredMs));
+        checks.put("disks", () -> disks(diagnosis, reports.ofSelected(Subject.DISKS, DiskRow.class, DiskRow::broker)));
+        checks.put("records", () -> DamageChecks.run(diagnosis, reports, brokers));
+        checks.put("object store", new StoreChecks(diagnosis, reports)::run);
+        checks.forEach((name, check) -> diagnosis.check(name, brokers.isEmpty() ? this::skip : check));
     }
 
-    static <R extends Record> ActivityReport<R> read(Admin admin, Subject subject, String argument, Class<R> type) {
-        return ActivityClient.find(admin, subject, argument, type)
-                .orElseThrow(() -> new UnsupportedVersionException("it has no activity reports"));
+    private String skip() {
+        diagnosis.add(Level.SKIPPED, "The state of the brokers is not known.", "");
+        return "";
     }
 
     private void readiness(BrokerRow row) {
@@ -81,17 +74,17 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
     }
 
     /** A broker reads its clock between request and response, so only a time outside of that interval is wrong. */
-    static String clocks(Diagnosis diagnosis, List<BrokerRow> brokers, long askedMs, long answeredMs) {
+    static String clocks(Diagnosis diagnosis, List<BrokerRow> brokers, long askedMs, long answeredMs, String clock) {
         for (BrokerRow row : brokers) {
             long differenceMs = Math.max(row.clockMs() - answeredMs, askedMs - row.clockMs());
             if (differenceMs > CLOCK_DIFFERENCE_MS_MAX) {
                 diagnosis.warning(
                         "The clock of broker " + row.broker() + " is " + Amounts.duration(differenceMs)
-                                + (row.clockMs() > answeredMs ? " ahead of" : " behind") + " this machine's.",
+                                + (row.clockMs() > answeredMs ? " ahead of" : " behind") + ' ' + clock + '.',
                         "Synchronize both with NTP. Retention, lag in seconds and searches by time depend on the clocks.");
             }
         }
-        return "The clocks agree with this machine's.";
+        return "The clocks agree with " + clock + '.';
     }
 
     static String certificates(Diagnosis diagnosis, List<BrokerRow> brokers, long nowMs) {
@@ -138,36 +131,12 @@ record BrokerChecks(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
         return "All log directories are online and have room.";
     }
 
-    static void freeSpace(Diagnosis diagnosis, String name, long usableBytes, long totalBytes) {
+    public static void freeSpace(Diagnosis diagnosis, String name, long usableBytes, long totalBytes) {
         if (totalBytes > 0 && usableBytes < totalBytes / 10) {
             diagnosis.warning(
                     name + " has only " + Amounts.bytes((double) usableBytes) + " of "
                             + Amounts.bytes((double) totalBytes) + " free.",
                     MAKE_ROOM);
         }
-    }
-
-    String consumers() {
-        String behind = "more than " + Amounts.duration(LAG_MAX.toMillis()) + " behind";
-        ActivityReport<LagRow> report = read(admin, Subject.LAG, "", LagRow.class);
-        List<LagRow> rows = report.rows();
-        diagnosis.addForAny(
-                Level.WARNING,
-                "Groups that are " + behind,
-                rows.stream()
-                        .filter(row -> row.lagMs() > LAG_MAX.toMillis())
-                        .map(LagRow::group)
-                        .distinct(),
-                "'millrace doctor --group GROUP' finds the reason.");
-        diagnosis.addForAny(
-                Level.WARNING,
-                "Groups whose lag is not known in assigned partitions without an offset",
-                rows.stream().filter(LagRow::isLeftOut).map(LagRow::group).distinct(),
-                "A consumer may fail before its first commit, or wait for new records. 'millrace group lag GROUP' names the partitions.");
-        boolean isComplete = report.missingBrokers().isEmpty()
-                && !report.truncated()
-                && rows.stream().allMatch(row -> row.lagMs() >= 0);
-        return "No group is known to be " + behind
-                + (isComplete ? "." : ". The lag of some is unknown: see 'millrace group lag'.");
     }
 }

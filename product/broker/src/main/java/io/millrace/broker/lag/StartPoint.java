@@ -1,7 +1,5 @@
-package io.millrace.cli.record;
+package io.millrace.broker.lag;
 
-import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -14,7 +12,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** The position in each partition from which {@code consume} starts: the value of {@code --from}. */
+/** A position in each partition: where a command or the console starts to read, or to where it resets a group. */
 public sealed interface StartPoint {
     /** The first available record. */
     record Beginning() implements StartPoint {}
@@ -52,13 +50,21 @@ public sealed interface StartPoint {
         };
     }
 
-    /** @throws CliException with the option's name and the valid values */
-    static StartPoint ofOption(String option, String text) {
-        try {
-            return parse(text, Instant.now(), ZoneId.systemDefault());
-        } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, option + ": " + e.getMessage() + '.', e);
-        }
+    /**
+     * Finds the offset in one partition. Offsets outside of the log become its start or end.
+     *
+     * @param atTime for a {@link Time}, the offset that the leader has found; negative if all records are older
+     */
+    default long offsetIn(LeaderLogs.Range log, long atTime) {
+        long end = Math.max(log.start(), log.end());
+        long wanted = switch (this) {
+            case Beginning() -> log.start();
+            case End() -> end;
+            case Offset(long offset) -> offset;
+            case Last(long records) -> end - records;
+            case Time _ -> atTime < 0 ? end : atTime;
+        };
+        return Math.clamp(wanted, log.start(), end);
     }
 
     private static Optional<StartPoint> parseNumber(String text) {

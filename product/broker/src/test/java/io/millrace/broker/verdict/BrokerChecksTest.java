@@ -1,4 +1,4 @@
-package io.millrace.cli.doctor;
+package io.millrace.broker.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -22,7 +22,11 @@ class BrokerChecksTest {
         diagnosis.check(
                 "clocks",
                 () -> BrokerChecks.clocks(
-                        diagnosis, List.of(broker(1, 105_000, 0), broker(2, 70_000, 0)), 100_000, 110_000));
+                        diagnosis,
+                        List.of(broker(1, 105_000, 0), broker(2, 70_000, 0)),
+                        100_000,
+                        110_000,
+                        "this machine's"));
 
         assertThat(findings).containsExactly("WARNING The clock of broker 2 is 30 s behind this machine's.");
     }

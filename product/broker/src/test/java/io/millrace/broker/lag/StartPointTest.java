@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.broker.lag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,16 +1,12 @@
-package io.millrace.cli.doctor;
+package io.millrace.broker.verdict;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows;
 import io.millrace.broker.activity.MemoryRow;
-import io.millrace.cli.output.Amounts;
 import io.millrace.protocol.state.StateKind;
+import io.millrace.system.Amounts;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.function.IntPredicate;
-import org.apache.kafka.clients.admin.Admin;
 
 /** Checks the memory budgets of the brokers. */
 final class MemoryChecks {
@@ -21,18 +17,6 @@ final class MemoryChecks {
     private static final Set<String> CACHES = Set.of(StateKind.PRODUCERS.label(), StateKind.FETCH_SESSIONS.label());
 
     private MemoryChecks() {}
-
-    static String run(Diagnosis diagnosis, Admin admin, IntPredicate selected) {
-        ActivityReport<MemoryRow> report = BrokerChecks.read(admin, Subject.MEMORY, "", MemoryRow.class);
-        List<Integer> missing =
-                report.missingBrokers().stream().filter(selected::test).toList();
-        String fine = budgets(
-                diagnosis,
-                report.rows().stream()
-                        .filter(row -> selected.test(row.broker()))
-                        .toList());
-        return missing.isEmpty() ? fine : fine + " Brokers that did not report theirs: " + missing + '.';
-    }
 
     static String budgets(Diagnosis diagnosis, List<MemoryRow> budgets) {
         for (MemoryRow row : budgets) {

@@ -1,0 +1,89 @@
+package io.millrace.broker.verdict;
+
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityRows.LagRow;
+import io.millrace.broker.activity.MemoryRow;
+import io.millrace.broker.activity.RepairRow;
+import io.millrace.broker.activity.UnknownLogRow;
+import io.millrace.broker.verdict.Diagnosis.Level;
+import io.millrace.system.Amounts;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** Runs the checks that decide whether a cluster is healthy. */
+public final class ClusterVerdict {
+    static final Duration LAG_MAX = Duration.ofMinutes(10);
+
+    private final Diagnosis diagnosis;
+    private final CheckedReports reports;
+
+    private ClusterVerdict(CheckedReports reports) {
+        this.diagnosis = reports.diagnosis();
+        this.reports = reports;
+    }
+
+    /** @param broker the only one to check, with its partitions; null for the whole cluster */
+    public static void run(Diagnosis diagnosis, ClusterFacts facts, @Nullable Integer broker) {
+        var reports = new CheckedReports(diagnosis, facts, id -> broker == null || broker == id);
+        var verdict = new ClusterVerdict(reports);
+        new ReplicaChecks(diagnosis, facts, reports.selected()).run();
+        diagnosis.check("repair", verdict::repair);
+        new BrokerChecks(diagnosis, reports).run();
+        diagnosis.check("unknown logs", verdict::unknownLogs);
+        diagnosis.check(
+                "memory",
+                () -> MemoryChecks.budgets(
+                        diagnosis, reports.ofSelected(Subject.MEMORY, MemoryRow.class, MemoryRow::broker)));
+        if (broker == null) {
+            diagnosis.check("consumers", verdict::consumers);
+        }
+    }
+
+    private String repair() {
+        for (RepairRow row : reports.ofSelected(Subject.REPAIR, RepairRow.class, RepairRow::broker)) {
+            diagnosis.add(
+                    row.kind().equals(RepairRow.HINT) ? Level.HINT : Level.WARNING, row.finding() + '.', row.action());
+        }
+        return "No broker is in maintenance, and no repair is pending.";
+    }
+
+    private String unknownLogs() {
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Brokers keep logs that the metadata does not know, and clients cannot read",
+                reports.facts().report(Subject.UNKNOWN, "", UnknownLogRow.class).stream()
+                        .flatMap(report -> reports.ofSelected(report, UnknownLogRow::broker).stream())
+                        .map(row -> row.topic().isEmpty() ? row.topicId() : row.topic())
+                        .distinct(),
+                "List them with 'millrace topic unknown'. Then run 'millrace topic adopt TOPIC' or 'millrace topic discard TOPIC'.");
+        return "";
+    }
+
+    private String consumers() {
+        String behind = "more than " + Amounts.duration(LAG_MAX.toMillis()) + " behind";
+        List<LagRow> rows = reports.rows(Subject.LAG, LagRow.class);
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Groups that are " + behind,
+                rows.stream()
+                        .filter(row -> row.lagMs() > LAG_MAX.toMillis())
+                        .map(LagRow::group)
+                        .distinct(),
+                "'millrace doctor --group GROUP' finds the reason.");
+        diagnosis.addForAny(
+                Level.WARNING,
+                "Groups whose lag is not known in assigned partitions without an offset",
+                rows.stream().filter(LagRow::isLeftOut).map(LagRow::group).distinct(),
+                "A consumer may fail before its first commit, or wait for new records. 'millrace group lag GROUP' names the partitions.");
+        diagnosis.addForAny(
+                Level.SKIPPED,
+                "Groups whose lag cannot be read",
+                rows.stream()
+                        .filter(row -> row.lagMs() < 0 && !row.isLeftOut())
+                        .map(LagRow::group)
+                        .distinct(),
+                "'millrace group lag GROUP' names the partitions.");
+        return "No group is " + behind + '.';
+    }
+}

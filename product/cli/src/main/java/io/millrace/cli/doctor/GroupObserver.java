@@ -1,0 +1,76 @@
+package io.millrace.cli.doctor;
+
+import static io.millrace.cli.command.AdminCommand.await;
+
+import io.millrace.broker.activity.ActivityRows.LagRow;
+import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.verdict.GroupChecks;
+import io.millrace.broker.verdict.GroupFacts.Progress;
+import io.millrace.cli.report.LogOffsets;
+import io.millrace.cli.report.ReportedLag;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InterruptException;
+
+/** Reads the offsets of a group twice, with a pause for its commits. */
+record GroupObserver(Admin admin, ExaminedGroup group, Consumer<String> progress) {
+    GroupChecks.Observation observe(Duration time) {
+        ReportedLag reported = ReportedLag.read(admin, group.id());
+        Map<TopicPartition, Long> before = group.offsets(admin);
+        Set<TopicPartition> all = new HashSet<>(before.keySet());
+        all.addAll(group.facts().owners().keySet());
+        Set<TopicPartition> led = new HashSet<>();
+        Set<TopicPartition> leaderless = new HashSet<>();
+        List<String> topics = all.stream().map(TopicPartition::topic).distinct().toList();
+        await(admin.describeTopics(topics).allTopicNames())
+                .forEach((name, topic) -> topic.partitions()
+                        .forEach(each -> (each.leader() == null ? leaderless : led)
+                                .add(new TopicPartition(name, each.partition()))));
+        // A task of Kafka Streams can have a number that one of its topics has no partition for.
+        led.retainAll(all);
+        leaderless.retainAll(all);
+        var logs = new LogOffsets(admin, led);
+        Map<TopicPartition, Range> ranges = logs.ranges();
+        List<Progress> known = compare(ranges, reported, before, before);
+        if (known.stream().anyMatch(Progress::isBehind)) {
+            pause(time);
+            known = compare(ranges, reported, before, group.offsets(admin));
+        }
+        Map<TopicPartition, Long> stable = logs.list(OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+        return new GroupChecks.Observation(known, leaderless, Set.of(), id -> stable.getOrDefault(id, 0L));
+    }
+
+    private static List<Progress> compare(
+            Map<TopicPartition, Range> ranges,
+            ReportedLag reported,
+            Map<TopicPartition, Long> before,
+            Map<TopicPartition, Long> after) {
+        List<Progress> known = new ArrayList<>();
+        ranges.forEach((id, log) -> {
+            long committed = before.getOrDefault(id, after.getOrDefault(id, -1L));
+            long next = reported.firstUnread(id, committed, log.start());
+            long lagMs = reported.at(id, next).map(LagRow::lagMs).orElse(-1L);
+            known.add(new Progress(id, log, committed, next, lagMs, Objects.equals(before.get(id), after.get(id))));
+        });
+        return known;
+    }
+
+    private void pause(Duration observation) {
+        progress.accept("Waiting " + observation.toSeconds() + " s for commits (--observe waits longer)");
+        try {
+            Thread.sleep(observation);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+}

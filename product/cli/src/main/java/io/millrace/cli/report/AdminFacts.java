@@ -1,0 +1,138 @@
+package io.millrace.cli.report;
+
+import static io.millrace.cli.command.AdminCommand.await;
+
+import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.verdict.ClusterFacts;
+import io.millrace.broker.verdict.DescribedMinInSync;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.PartitionReassignment;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.jspecify.annotations.Nullable;
+
+/** Reads the state of a cluster with Kafka's admin client. For one run of a command. */
+public final class AdminFacts implements ClusterFacts {
+    private final Admin admin;
+    private final MetadataResponseData cluster;
+    private final Set<Integer> unreachable;
+    private @Nullable KafkaFuture<Map<TopicPartition, PartitionReassignment>> reassignments;
+
+    public AdminFacts(Admin admin, MetadataResponseData cluster, Set<Integer> unreachable) {
+        this.admin = admin;
+        this.cluster = cluster;
+        this.unreachable = unreachable;
+    }
+
+    public static DescribedMinInSync minInSync(Config topic) {
+        ConfigEntry entry = topic.get(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+        return new DescribedMinInSync(Integer.parseInt(entry.value()), entry.isDefault());
+    }
+
+    @Override
+    public Collection<Node> brokers() {
+        return await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                .nodes());
+    }
+
+    @Override
+    public Set<Integer> unreachable() {
+        return unreachable;
+    }
+
+    @Override
+    public Quorum quorum() {
+        try {
+            QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
+            var voters = quorum.voters().stream().map(QuorumInfo.ReplicaState::replicaId);
+            return new Quorum(
+                    quorum.leaderId(), voters.toList(), quorum.observers().size());
+        } catch (RetriableException e) {
+            return Quorum.UNKNOWN;
+        }
+    }
+
+    @Override
+    public Stream<PartitionFacts> partitions() {
+        return cluster.topics().stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .map(each -> new PartitionFacts(
+                                new TopicPartition(topic.name(), each.partitionIndex()),
+                                topic.isInternal(),
+                                each.leaderId() >= 0,
+                                each.replicaNodes(),
+                                each.isrNodes())));
+    }
+
+    /** Without a controller or the permission to list reassignments, new replicas count as not in sync. */
+    @Override
+    public List<Integer> adding(TopicPartition partition) {
+        if (reassignments == null) {
+            reassignments = admin.listPartitionReassignments().reassignments();
+        }
+        try {
+            PartitionReassignment move = await(reassignments).get(partition);
+            return move == null ? List.of() : move.addingReplicas();
+        } catch (AuthorizationException | RetriableException e) {
+            return List.of();
+        }
+    }
+
+    @Override
+    public Map<String, TopicFacts> topics(Set<String> names) {
+        var resources = names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name));
+        Map<String, TopicFacts> topics = new HashMap<>();
+        admin.describeConfigs(resources.toList())
+                .values()
+                .forEach((topic, config) -> topic(config).ifPresent(facts -> topics.put(topic.name(), facts)));
+        return topics;
+    }
+
+    private static Optional<TopicFacts> topic(KafkaFuture<Config> described) {
+        try {
+            Config config = await(described);
+            ConfigEntry unclean = config.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
+            return Optional.of(new TopicFacts(minInSync(config), Boolean.parseBoolean(unclean.value())));
+        } catch (AuthorizationException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public <R extends Record> Optional<ActivityReport<R>> report(Subject subject, String argument, Class<R> row) {
+        return ActivityClient.find(admin, subject, argument, row);
+    }
+
+    @Override
+    public boolean startsTests() {
+        return true;
+    }
+
+    @Override
+    public long nowMs() {
+        return System.currentTimeMillis();
+    }
+
+    @Override
+    public String clockName() {
+        return "this machine's";
+    }
+}

@@ -64,17 +64,6 @@
   <build>
     <plugins>
       <plugin>
-        <!-- for the command's version option -->
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <archive>
-            <manifest>
-              <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
-            </manifest>
-          </archive>
-        </configuration>
-      </plugin>
-      <plugin>
         <!-- picocli's annotation processor checks the declarations of options. Its files for native images are not needed -->
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>

@@ -21,6 +21,7 @@ import io.millrace.cli.schema.SchemaCommand;
 import io.millrace.cli.topic.TopicCommand;
 import io.millrace.cli.transaction.TransactionCommand;
 import io.millrace.cli.user.UserCommand;
+import io.millrace.server.ProgramVersion;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Option;
@@ -79,8 +80,7 @@ final class MillraceCommand extends CommandGroup implements IVersionProvider {
 
     @Override
     public String[] getVersion() {
-        String version = MillraceCommand.class.getPackage().getImplementationVersion();
-        return new String[] {"Millrace " + (version == null ? "(not packaged)" : version)};
+        return new String[] {"Millrace " + ProgramVersion.current().text()};
     }
 
     /** Only lists {@code start} in the help. {@link Main} runs it without picocli. */

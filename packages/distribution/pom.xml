@@ -33,7 +33,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- deletes jars of earlier versions -->
+        <!-- deletes jars and archives of earlier versions -->
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
@@ -47,6 +47,15 @@
               <filesets>
                 <fileset>
                   <directory>${project.build.directory}/millrace</directory>
+                </fileset>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>millrace-*.tar.gz</include>
+                  </includes>
+                  <excludes>
+                    <exclude>millrace-${project.version}.tar.gz</exclude>
+                  </excludes>
                 </fileset>
               </filesets>
             </configuration>

@@ -14,6 +14,8 @@
       <includes>
         <include>lib/*.jar</include>
         <include>bin/find-jdk</include>
+        <include>LICENSE</include>
+        <include>licenses/*</include>
       </includes>
     </fileSet>
     <fileSet>

@@ -25,6 +25,10 @@
   </dependencySets>
   <fileSets>
     <fileSet>
+      <directory>${project.basedir}/src/main/licenses</directory>
+      <outputDirectory>licenses</outputDirectory>
+    </fileSet>
+    <fileSet>
       <directory>${project.basedir}/src/main/monitoring</directory>
       <outputDirectory>monitoring</outputDirectory>
     </fileSet>
@@ -49,6 +53,9 @@
     </file>
     <file>
       <source>${project.basedir}/../../SECURITY.md</source>
+    </file>
+    <file>
+      <source>${project.basedir}/../../CHANGELOG.md</source>
     </file>
     <file>
       <!-- Its links work only in an installation, so the source has another extension. -->

@@ -65,6 +65,7 @@ class InstallationTest {
     void archiveRunsWithItsOwnRuntimeAndAotCache() throws Exception {
         assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(140_000_000);
         run(UNPACK);
+        run("test -s /tmp/millrace-*/licenses/netty.txt");
 
         try (var broker = start("exec millrace start")) {
             broker.awaitOutput("Console: http");
@@ -100,6 +101,7 @@ class InstallationTest {
     @Test
     void debianPackageKeepsDataAndConfigurationThroughUpgradeAndRemoval() throws Exception {
         run(INSTALL_OLDER);
+        run("test -s /usr/lib/millrace/licenses/netty.txt");
         assertThat(run("systemd-analyze verify millrace.service")).doesNotContain("millrace.service");
         try (var systemd = start(NOTIFY_SOCKET)) {
             systemd.awaitOutput("listening");

@@ -64,7 +64,7 @@ install_tools() {
   if [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] && may_install "on this machine, with apt-get: ${missing[*]}"; then
     install_debian_packages "${missing[@]}" >"$1/apt.log" 2>&1 </dev/null
   fi
-  PATH=$tools/node/bin:$PATH:$tools/helm/bin:$tools/s3/bin
+  PATH=$tools/node/bin:$PATH:$tools/helm/bin:$tools/s3/bin:$tools/actionlint/bin
   command -v micromamba >/dev/null || return 0
   if ! has_node && may_install 'Node 22 from conda-forge, in target/tools'; then
     micromamba create -y -q -p "$tools/node" -c conda-forge 'nodejs>=22.22,<23' >"$1/node.log" 2>&1 </dev/null
@@ -79,6 +79,9 @@ install_tools() {
     micromamba create -y -q -p "$tools/python" -c conda-forge python-confluent-kafka=2.14.0 attrs authlib cachetools certifi fastavro \
       googleapis-common-protos httpx jsonschema orjson protobuf requests ruff=0.16 biome=2.4 >"$1/python.log" 2>&1 </dev/null
   fi
+  if ! command -v actionlint >/dev/null && may_install 'actionlint from conda-forge, in target/tools'; then
+    micromamba create -y -q -p "$tools/actionlint" -c conda-forge actionlint >"$1/actionlint-install.log" 2>&1 </dev/null
+  fi
   hash -r
 }
 
@@ -88,6 +91,7 @@ tests_without_tools() {
   has_node || echo 'tests with Node. Install Node 22.22 or newer, with npm'
   has_s3_servers || echo 'tests with S3 servers. Install MinIO (minio) and SeaweedFS (weed)'
   has_schema_tools || echo 'tests with clients of the schema registry, and the linters of scripts. Install micromamba'
+  command -v actionlint >/dev/null || echo 'the check of the GitHub workflow. Install actionlint'
   if ! can_test_packages; then
     echo "tests of the packages. Run './check --system' as root on Debian or Ubuntu"
   elif ! command -v helm >/dev/null; then

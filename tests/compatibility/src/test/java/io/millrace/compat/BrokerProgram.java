@@ -21,6 +21,9 @@ interface BrokerProgram {
      */
     String FEATURE_LEVEL = "millrace.feature.level";
 
+    /** A setting with the path of the launcher, to run another build of Millrace. */
+    String LAUNCHER = "launcher";
+
     /** The address that the broker listens on. */
     record Address(String host, int port) {
         @Override

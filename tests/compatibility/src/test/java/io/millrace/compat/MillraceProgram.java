@@ -15,7 +15,8 @@ final class MillraceProgram implements BrokerProgram {
     /** The program refuses secrets as options, which other users of the machine could see. */
     private static final Pattern SECRET = Pattern.compile("secret\\.key$|password$|jaas\\.config$");
 
-    private static final Set<String> NO_SETTINGS = Set.of(BrokerProgram.LOG_DIRS, BrokerProgram.FEATURE_LEVEL);
+    private static final Set<String> NO_SETTINGS =
+            Set.of(BrokerProgram.LOG_DIRS, BrokerProgram.FEATURE_LEVEL, BrokerProgram.LAUNCHER);
 
     private static final String SECRETS_FILE = "secrets.properties";
 
@@ -51,7 +52,9 @@ final class MillraceProgram implements BrokerProgram {
         }
         var command = new ArrayList<>(List.of("sh", "-c", ADD_JAVA_OPTIONS, options));
         command.addAll(List.of(
-                Checkout.root().resolve("millrace").toString(),
+                settings.getOrDefault(
+                        BrokerProgram.LAUNCHER,
+                        Checkout.root().resolve("millrace").toString()),
                 "start",
                 "--data",
                 BrokerProgram.logDirs(home, settings),

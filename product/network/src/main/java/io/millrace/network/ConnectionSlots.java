@@ -1,12 +1,13 @@
 package io.millrace.network;
 
-import io.millrace.protocol.state.BoundedCache;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -26,7 +27,7 @@ final class ConnectionSlots {
     private final List<Slot> waiting = new ArrayList<>();
 
     /** Connections from these are not refused by max.connections.per.ip before it is known whose they are. */
-    private final BoundedCache<InetAddress, Boolean> brokerAddresses = new BoundedCache<>(BROKER_ADDRESSES_MAX);
+    private final SequencedSet<InetAddress> brokerAddresses = new LinkedHashSet<>();
 
     private enum State {
         WAITING,
@@ -66,7 +67,7 @@ final class ConnectionSlots {
         if (counts.isBelowBrokerLimit() && tryCount(slot)) {
             return true;
         }
-        if (!counts.hasRoomFor(slot.address) && brokerAddresses.get(slot.address) == null) {
+        if (!counts.hasRoomFor(slot.address) && !brokerAddresses.contains(slot.address)) {
             return false;
         }
         if (waiting.size() >= WAITING_MAX) {
@@ -117,7 +118,10 @@ final class ConnectionSlots {
 
     /** Stops counting a connection that has proved that it comes from a broker. */
     synchronized void provedBroker(Slot slot) {
-        brokerAddresses.put(slot.address, true, 1);
+        brokerAddresses.addLast(slot.address);
+        if (brokerAddresses.size() > BROKER_ADDRESSES_MAX) {
+            brokerAddresses.removeFirst();
+        }
         leave(slot, State.BROKER);
     }
 

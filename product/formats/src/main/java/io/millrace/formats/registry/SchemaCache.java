@@ -1,14 +1,14 @@
 package io.millrace.formats.registry;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Optional;
-import java.util.SequencedMap;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -25,14 +25,19 @@ public final class SchemaCache {
 
     private final RegistryClient client;
     private final LongSupplier nanoTime;
-    private final SequencedMap<SchemaId, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
-    private long weight;
+
+    /** One segment, because Guava divides the weight among them. */
+    private final Cache<SchemaId, Entry> entries = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(WEIGHT_MAX)
+            .<SchemaId, Entry>weigher((_, entry) -> entry.weight())
+            .build();
     /** The last failure that did not depend on the id. */
     private @Nullable Entry outage;
 
     /** Has a schema, a failure, or for an unknown id neither. */
     private record Entry(
-            @Nullable ParsedSchema schema, @Nullable Exception failure, long weight, long createdNanos) {}
+            @Nullable ParsedSchema schema, @Nullable Exception failure, int weight, long createdNanos) {}
 
     public SchemaCache(RegistryClient client) {
         this(client, System::nanoTime);
@@ -50,7 +55,7 @@ public final class SchemaCache {
      * @throws InvalidSchemaException if the registry has the schema, but it cannot be parsed
      */
     public synchronized Optional<ParsedSchema> find(SchemaId id) throws IOException, InvalidSchemaException {
-        Entry entry = entries.get(id);
+        Entry entry = entries.getIfPresent(id);
         if (entry == null || isExpired(entry)) {
             entry = outage == null || isExpired(outage) ? load(id) : outage;
         }
@@ -88,17 +93,13 @@ public final class SchemaCache {
         return error.status() == 403 || error.status() == 404;
     }
 
+    /** Caps the weight, so that the newest entry stays, however large it is. */
     private Entry entry(@Nullable ParsedSchema schema, @Nullable Exception failure, long characters) {
-        return new Entry(schema, failure, ENTRY_WEIGHT + characters, nanoTime.getAsLong());
+        return new Entry(schema, failure, (int) Math.min(ENTRY_WEIGHT + characters, WEIGHT_MAX), nanoTime.getAsLong());
     }
 
-    /** The newest entry stays, however large it is. */
     private Entry keep(SchemaId id, Entry entry) {
-        Entry replaced = entries.put(id, entry);
-        weight += entry.weight() - (replaced == null ? 0 : replaced.weight());
-        while (weight > WEIGHT_MAX && entries.size() > 1) {
-            weight -= entries.pollFirstEntry().getValue().weight();
-        }
+        entries.put(id, entry);
         return entry;
     }
 }

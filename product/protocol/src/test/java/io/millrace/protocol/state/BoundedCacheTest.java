@@ -1,11 +1,28 @@
 package io.millrace.protocol.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class BoundedCacheTest {
     private final BoundedCache<String, Integer> cache = new BoundedCache<>(100);
+
+    @Test
+    void keepsLoadedValuesButNoFailures() throws IOException {
+        for (Exception failure : List.of(new IOException(), new IllegalStateException(new IOException()))) {
+            assertThatThrownBy(() -> cache.getOrLoad("a", _ -> 1, () -> {
+                        throw failure;
+                    }))
+                    .isSameAs(failure);
+        }
+        assertThat(cache.getOrLoad("a", _ -> 60, () -> 1)).isEqualTo(1);
+        assertThat(cache.getOrLoad("a", _ -> 60, () -> 2)).isEqualTo(1);
+        assertThat(cache.getOrLoad("b", _ -> 60, () -> 3)).isEqualTo(3);
+        assertThat(cache.get("a")).isNull();
+    }
 
     @Test
     void evictsTheLeastRecentlyUsedEntriesAboveItsBytes() {

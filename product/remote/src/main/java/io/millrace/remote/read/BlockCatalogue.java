@@ -2,6 +2,7 @@ package io.millrace.remote.read;
 
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RemoteTopic;
+import io.millrace.protocol.state.BoundedCache;
 import io.millrace.remote.log.ManifestPage;
 import io.millrace.remote.log.RemoteLogReader;
 import io.millrace.remote.log.RemoteSegment;
@@ -10,8 +11,10 @@ import io.millrace.remote.store.MissingObjectException;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 import org.slf4j.Logger;
@@ -31,8 +34,9 @@ final class BlockCatalogue {
 
     private final ReadEnvironment environment;
     private final StoreRequests requests;
-    private final ObjectCache<String, ManifestPage> pages;
-    private final ObjectCache<IndexKey, List<BlockLocation>> indexes;
+    private final BoundedCache<String, ManifestPage> pages;
+    private final BoundedCache<IndexKey, List<BlockLocation>> indexes;
+    private final Set<IndexKey> loading = ConcurrentHashMap.newKeySet();
 
     private record IndexKey(RemoteLogId log, RemoteSegment segment) {}
 
@@ -51,8 +55,8 @@ final class BlockCatalogue {
     BlockCatalogue(ReadEnvironment environment, StoreRequests requests, long heapBytes) {
         this.environment = environment;
         this.requests = requests;
-        this.pages = new ObjectCache<>(heapBytes / 2, ManifestPage::heapBytes);
-        this.indexes = new ObjectCache<>(heapBytes / 2, BlockCatalogue::heapBytes);
+        this.pages = new BoundedCache<>(heapBytes / 2);
+        this.indexes = new BoundedCache<>(heapBytes / 2);
     }
 
     private static long heapBytes(List<BlockLocation> blocks) {
@@ -165,10 +169,10 @@ final class BlockCatalogue {
     }
 
     private void offerWhenLoaded(IndexKey key, long toOffset, long bytes, Consumer<BlockLocation> next) {
-        List<BlockLocation> blocks = indexes.getIfLoaded(key);
+        List<BlockLocation> blocks = indexes.get(key);
         if (blocks != null) {
             offer(blocks, toOffset, bytes, next);
-        } else if (!indexes.isLoading(key)) {
+        } else if (!loading.contains(key)) {
             ignoreFailure(lookUp(key.log(), _ -> offer(blocks(key), toOffset, bytes, next)));
         }
     }
@@ -218,23 +222,29 @@ final class BlockCatalogue {
     }
 
     private ManifestPage page(String key) throws IOException {
-        return pages.get(key, () -> requests.run(() -> ManifestPage.read(environment.store(), key)));
+        return pages.getOrLoad(
+                key, ManifestPage::heapBytes, () -> requests.run(() -> ManifestPage.read(environment.store(), key)));
     }
 
     private List<BlockLocation> blocks(IndexKey key) throws IOException {
-        return indexes.get(key, () -> {
-            SegmentIndex index = requests.run(() -> SegmentIndex.read(environment.store(), key.segment()));
-            String data = key.segment().dataKey();
-            return index.blocks().stream()
-                    .map(block -> new BlockLocation(
-                            key.log(),
-                            block.baseOffset(),
-                            block.endOffset(),
-                            block.maxTimestampMs(),
-                            new BlockLocation.Bytes(data, block.position(), block.sizeInBytes(), block.crc()),
-                            BlockLocation.overlapping(
-                                    index.abortedTransactions(), block.baseOffset(), block.endOffset())))
-                    .toList();
+        return indexes.getOrLoad(key, BlockCatalogue::heapBytes, () -> {
+            loading.add(key);
+            try {
+                SegmentIndex index = requests.run(() -> SegmentIndex.read(environment.store(), key.segment()));
+                String data = key.segment().dataKey();
+                return index.blocks().stream()
+                        .map(block -> new BlockLocation(
+                                key.log(),
+                                block.baseOffset(),
+                                block.endOffset(),
+                                block.maxTimestampMs(),
+                                new BlockLocation.Bytes(data, block.position(), block.sizeInBytes(), block.crc()),
+                                BlockLocation.overlapping(
+                                        index.abortedTransactions(), block.baseOffset(), block.endOffset())))
+                        .toList();
+            } finally {
+                loading.remove(key);
+            }
         });
     }
 }

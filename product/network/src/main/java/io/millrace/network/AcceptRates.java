@@ -1,7 +1,7 @@
 package io.millrace.network;
 
-import io.millrace.broker.quota.LeakyBucket;
 import io.millrace.broker.quota.QuotaWindows;
+import io.millrace.system.LeakyBucket;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;

@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.access.QuotaKey;
+import io.millrace.system.LeakyBucket;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.ArrayList;

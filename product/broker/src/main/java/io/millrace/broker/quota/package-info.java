@@ -3,7 +3,6 @@
  *
  * <pre>
  * QuotaRules    finds the quota of a client by Kafka's order of precedence
- * LeakyBucket   measures what the clients that share a quota have used
  * ClientQuotas  follows the cluster metadata, and has both
  * </pre>
  *

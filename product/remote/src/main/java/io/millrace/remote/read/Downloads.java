@@ -2,6 +2,7 @@ package io.millrace.remote.read;
 
 import io.millrace.remote.RemoteSettings;
 import io.millrace.remote.read.CachedBlock.Demand;
+import io.millrace.system.LeakyBucket;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -32,7 +33,7 @@ final class Downloads {
     private final CacheFlushes flushes;
     private final SequencedSet<CachedBlock> needed = new LinkedHashSet<>();
     private final SequencedSet<CachedBlock> ahead = new LinkedHashSet<>();
-    private final DownloadQuota quota = new DownloadQuota();
+    private final LeakyBucket quota = new LeakyBucket();
     private int running;
     private boolean retryScheduled;
     private boolean trimScheduled;
@@ -149,15 +150,16 @@ final class Downloads {
     /** Starts as many downloads as the limits allow. */
     private void dispatch() {
         RemoteSettings settings = environment.settings().get();
+        double rate = (double) settings.fetchBytesPerSecond();
         while (running < settings.readerThreads() && !(needed.isEmpty() && ahead.isEmpty())) {
             long nowNanos = environment.nowNanos();
-            long waitMs = quota.waitMs(settings.fetchBytesPerSecond(), nowNanos);
+            long waitMs = Math.ceilDiv(quota.add(0, rate, 0, nowNanos), 1_000_000);
             CachedBlock block = waitMs > 0 ? firstSearched() : (needed.isEmpty() ? ahead : needed).getFirst();
             if (block == null) {
                 retryAfter(Math.min(waitMs, RETRY_MS));
                 return;
             } else if (cache.reserve(block, cacheBytesMax(), nowNanos)) {
-                quota.take(block.location.size());
+                quota.add(block.location.size(), rate, 0, nowNanos);
                 start(block);
             } else if (ahead.remove(block)) {
                 cache.remove(block);

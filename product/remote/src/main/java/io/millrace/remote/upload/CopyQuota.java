@@ -1,5 +1,6 @@
 package io.millrace.remote.upload;
 
+import io.millrace.system.LeakyBucket;
 import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
@@ -10,17 +11,16 @@ public final class CopyQuota {
     private static final int STEPS_PER_SECOND = 100;
 
     /** Time that a late thread may make up for. */
-    private static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
+    private static final double BURST_SECONDS = 0.05;
 
     private final LongSupplier bytesPerSecond;
     private final LongSupplier nanoTime;
-    private long readyNanos;
+    private final LeakyBucket bucket = new LeakyBucket();
     private long waitedNanos;
 
     public CopyQuota(LongSupplier bytesPerSecond, LongSupplier nanoTime) {
         this.bytesPerSecond = bytesPerSecond;
         this.nanoTime = nanoTime;
-        this.readyNanos = nanoTime.getAsLong();
     }
 
     /** Returns a stream that reads within the quota, and fails once the upload is stopped. */
@@ -34,17 +34,11 @@ public final class CopyQuota {
     }
 
     /** Counts the bytes of a step, and returns the nanoseconds to wait before they are sent. */
-    long take(int bytes) {
+    synchronized long take(int bytes) {
         long rate = bytesPerSecond.getAsLong();
-        return rate == Long.MAX_VALUE ? 0 : reserve(TimeUnit.SECONDS.toNanos(bytes) / rate);
-    }
-
-    private synchronized long reserve(long durationNanos) {
-        long nowNanos = nanoTime.getAsLong();
-        long waitNanos = Math.max(-BURST_NANOS, readyNanos - nowNanos) + durationNanos;
-        readyNanos = nowNanos + waitNanos;
-        waitedNanos += Math.clamp(waitNanos, 0, durationNanos);
-        return Math.max(0, waitNanos);
+        long waitNanos = bucket.pace(bytes, (double) rate, BURST_SECONDS, nanoTime.getAsLong());
+        waitedNanos += Math.min(waitNanos, TimeUnit.SECONDS.toNanos(bytes) / rate);
+        return waitNanos;
     }
 
     public synchronized long waitedMs() {

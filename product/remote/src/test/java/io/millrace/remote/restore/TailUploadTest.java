@@ -11,6 +11,7 @@ import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TransactionVerificationState;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.util.ArrayList;
@@ -182,6 +183,7 @@ class TailUploadTest {
     @Test
     void waitsForTheCopyQuota() throws IOException {
         quota = new CopyQuota(() -> 10_000, () -> 0);
+        quota.limit(new ByteArrayInputStream(new byte[500]), () -> false).readAllBytes(); // uses up the burst
         append("a", "b");
 
         save();

@@ -25,8 +25,8 @@ class CopyQuotaTest {
 
     @Test
     void holdsTheRateInSmallStepsAndSavesLittleWhileIdle() {
-        assertThat(millisToRead(500_000)).isEqualTo(5_000);
-        assertThat(quota.waitedMs()).isEqualTo(5_000);
+        assertThat(millisToRead(500_000)).isEqualTo(4_950);
+        assertThat(quota.waitedMs()).isEqualTo(4_950);
         nanos.addAndGet(TimeUnit.HOURS.toNanos(1));
         assertThat(millisToRead(500_000)).isEqualTo(4_950);
     }

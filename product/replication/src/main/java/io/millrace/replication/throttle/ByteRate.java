@@ -1,5 +1,6 @@
 package io.millrace.replication.throttle;
 
+import io.millrace.system.LeakyBucket;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
@@ -8,19 +9,18 @@ import java.util.function.BiConsumer;
  * should have taken. Safe for any thread.
  */
 public final class ByteRate {
-    private static final double SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     /** So that one transfer at a very low rate does not block the next ones for hours after the rate was raised. */
-    private static final double WAIT_NANOS_MAX = TimeUnit.MINUTES.toNanos(1);
+    private static final double WAIT_SECONDS_MAX = 60;
 
     private static final long LIMIT_CHECK_MS = 1_000;
 
     private volatile long bytesPerSecond = Long.MAX_VALUE;
-    private boolean used;
-    private long readyNanos;
+    private volatile LeakyBucket bucket = new LeakyBucket();
 
-    synchronized void limit(long newBytesPerSecond) {
+    void limit(long newBytesPerSecond) {
         bytesPerSecond = newBytesPerSecond;
-        used = false;
+        bucket = new LeakyBucket();
     }
 
     boolean isLimited() {
@@ -31,12 +31,10 @@ public final class ByteRate {
         return bytesPerSecond < other.bytesPerSecond;
     }
 
-    /** Counts transferred bytes. */
-    public synchronized void take(int bytes, long nowNanos) {
-        long from = used && readyNanos - nowNanos > 0 ? readyNanos : nowNanos;
-        double durationNanos = bytes * SECOND_NANOS / Math.max(1, bytesPerSecond);
-        readyNanos = from + (long) Math.min(durationNanos, WAIT_NANOS_MAX);
-        used = true;
+    /** Counts transferred bytes, and returns the {@link #waitNanos} after them. */
+    public long take(int bytes, long nowNanos) {
+        double rate = (double) Math.max(1, bytesPerSecond);
+        return bucket.add(Math.min(bytes, rate * WAIT_SECONDS_MAX), rate, 0, nowNanos);
     }
 
     /**
@@ -59,7 +57,7 @@ public final class ByteRate {
     }
 
     /** Time until the next transfer may start; 0 if it may start now. */
-    public synchronized long waitNanos(long nowNanos) {
-        return used ? Math.max(0, readyNanos - nowNanos) : 0;
+    public long waitNanos(long nowNanos) {
+        return take(0, nowNanos);
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.work.Workers;
+import io.millrace.system.LeakyBucket;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -31,12 +33,14 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(LogCleaner.class);
+    private static final double BURST_SECONDS = 0.1;
+    private static final long STOP_CHECK_NANOS = 100_000_000;
 
     private final Supplier<Collection<SegmentedLog>> logs;
     private final Workers workers;
     private volatile CleanerConfig config;
     private volatile CleanerConfig nextConfig;
-    private volatile CleanerIoThrottle throttle;
+    private final LeakyBucket throttle = new LeakyBucket();
     private volatile List<CleanerThread> threads = List.of();
     private volatile boolean stopped;
 
@@ -63,7 +67,6 @@ public final class LogCleaner {
         this.nextConfig = config;
         this.logs = logs;
         this.workers = workers;
-        this.throttle = new CleanerIoThrottle(config.maxBytesPerSecond(), System.nanoTime());
         this.threads = startThreads();
     }
 
@@ -88,18 +91,14 @@ public final class LogCleaner {
         try {
             CleanerConfig before = config;
             CleanerConfig next = nextConfig;
-            boolean hasNewRate = next.maxBytesPerSecond() != before.maxBytesPerSecond();
             boolean needsNewThreads = next.threads() != before.threads()
                     || next.keyBytes() != before.keyBytes()
                     || next.keyLoadFactor() != before.keyLoadFactor();
-            if (stopped || !(hasNewRate || needsNewThreads || next.backoffMs() != before.backoffMs())) {
+            if (stopped || next.equals(before)) {
                 return;
             }
             LOG.info("The configuration of log compaction has changed to {}", next);
             config = next;
-            if (hasNewRate) {
-                throttle = new CleanerIoThrottle(next.maxBytesPerSecond(), System.nanoTime());
-            }
             if (needsNewThreads) {
                 threads.forEach(CleanerThread::stop);
                 threads = startThreads();
@@ -149,7 +148,13 @@ public final class LogCleaner {
 
     /** Waits as long as the limit for all threads requires. */
     void throttle(long bytes, BooleanSupplier mustStop) {
-        throttle.use(bytes, mustStop);
+        long startNanos = System.nanoTime();
+        long waitNanos = throttle.pace((double) bytes, config.maxBytesPerSecond(), BURST_SECONDS, startNanos);
+        for (long left = waitNanos;
+                left > 0 && !mustStop.getAsBoolean();
+                left = waitNanos - (System.nanoTime() - startNanos)) {
+            LockSupport.parkNanos(Math.min(left, STOP_CHECK_NANOS));
+        }
     }
 
     /** Starts to compact the log with the highest dirty ratio. Returns null if none is due. */

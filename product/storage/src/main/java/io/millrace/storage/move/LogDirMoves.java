@@ -16,6 +16,7 @@ import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.work.Inbox;
 import io.millrace.storage.work.Worker;
 import io.millrace.storage.work.Workers;
+import io.millrace.system.LeakyBucket;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -26,6 +27,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,7 +55,8 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
     /** Used on the thread of the moves, as are the next fields. */
     private final Queue<LogDirMove> resting = new ArrayDeque<>();
 
-    private final MoveThrottle throttle;
+    private final LeakyBucket throttle = new LeakyBucket();
+    private long bytesPerSecondMax = Long.MAX_VALUE;
     private int copying;
 
     private static final class Turn extends Inbox.Item {
@@ -68,7 +71,6 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
         this.directories = directories;
         this.config = config;
         this.workers = workers;
-        this.throttle = new MoveThrottle(Long.MAX_VALUE, config.clock().millis());
     }
 
     /** Runs something on the thread of the moves. */
@@ -233,7 +235,7 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
 
     /** Changes the limit for all moves together. */
     void limit(long bytesPerSecond) {
-        put(() -> throttle.limit(bytesPerSecond));
+        put(() -> bytesPerSecondMax = bytesPerSecond);
     }
 
     /** Returns the sizes of the logs that are moving to a directory. */
@@ -249,13 +251,21 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
 
     /** Whether a move may copy more batches now. Runs on the thread of the moves. */
     boolean mayCopy() {
-        return copying < MAX_COPYING && throttle.mayCopy(config.clock().millis());
+        return copying < MAX_COPYING && bytesPerSecondMax > 0 && waitNanosAfter(0) == 0;
+    }
+
+    private long waitNanosAfter(int bytes) {
+        return throttle.pace(
+                bytes,
+                (double) bytesPerSecondMax,
+                1,
+                TimeUnit.MILLISECONDS.toNanos(config.clock().millis()));
     }
 
     /** Reports that a move has read batches. Runs on the thread of the moves. */
     void startedCopy(int bytes) {
         copying++;
-        throttle.copied(bytes);
+        var _ = waitNanosAfter(bytes);
     }
 
     /** Reports the end of a copy, and wakes another move unless it would be rejected too. Runs on the thread of the moves. */

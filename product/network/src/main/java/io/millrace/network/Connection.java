@@ -78,7 +78,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         this.clientAddress = clientAddress;
         this.reader = reader;
         this.sendBuffer = new SendBuffer(channel, listener.config().sendBufferBytes());
-        this.usage = new ConnectionUsage(listener.stats().clients(), this::mayBeBroker);
+        this.usage = new ConnectionUsage(listener.stats().clients());
         this.throttle = new ConnectionThrottle(listener.quotas(), channel.eventLoop(), this::writeResponses);
         this.responses = new ResponseQueue(listener, channel, clientAddress, throttle, this::writeResponses);
         this.requests = new RequestIntake(this, listener, channel, reader, responses);

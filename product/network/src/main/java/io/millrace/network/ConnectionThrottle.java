@@ -4,7 +4,6 @@ import io.millrace.broker.quota.ClientLimits;
 import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.broker.quota.QuotaRules;
 import io.millrace.broker.quota.ThrottleTimeField;
-import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.state.HeapSizes;
 import java.util.concurrent.RejectedExecutionException;
@@ -88,7 +87,7 @@ final class ConnectionThrottle {
         RequestHeader header = request.request().header();
         return header.key() == ApiKeys.SASL_HANDSHAKE
                 || header.key() == ApiKeys.SASL_AUTHENTICATE
-                || (request.mayBeBroker() && BrokerRequests.CLIENT_IDS.contains(header.clientId()));
+                || request.isOfBroker();
     }
 
     private ClientLimits limits(InFlightRequest request) {

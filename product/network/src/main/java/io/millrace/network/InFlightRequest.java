@@ -16,8 +16,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -64,12 +66,25 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
         ClientAccess sender = connection.access(request.header().clientId());
         this.forwarded = connection.forwardedUser(request.header());
         this.access = forwarded == null ? sender : connection.access(forwarded);
-        this.usage = connection.usage().of(access, request.header().key());
+        this.usage = isOfBroker()
+                ? null
+                : connection.usage().of(access, request.header().key());
         this.reservation = reservation;
     }
 
     ApiRequest request() {
         return request;
+    }
+
+    /**
+     * Whether a broker has sent the request for itself, so that it counts for no client. Brokers cannot prove that before they have agreed on a
+     * key. As in Kafka, the permission is therefore enough for the fetch of a follower.
+     */
+    boolean isOfBroker() {
+        return access.isBroker()
+                || (request.body() instanceof FetchRequestData fetch
+                        && FetchRequest.replicaId(fetch) >= 0
+                        && mayBeBroker());
     }
 
     /** Whether another broker has sent the request in the name of a user. */

@@ -17,6 +17,7 @@ import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -24,6 +25,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -53,7 +55,7 @@ class ConnectionLimitsTest {
         server.serve(new RequestDispatcher(List.of(new EchoHandler(), fetches)));
         address = server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         server.updateQuota(new ConnectionQuota(2, 1_000));
-        broker = new BrokerConnections(_ -> Optional.of(address), null, key, 600_000, 1);
+        broker = new BrokerConnections(0, _ -> Optional.of(address), null, key, 600_000, 1);
     }
 
     @AfterEach
@@ -81,6 +83,30 @@ class ConnectionLimitsTest {
         assertThat(broker.send(
                         brokerId, ApiKeys.HEARTBEAT, VERSION, new HeartbeatRequestData(), new HeartbeatResponseData()))
                 .succeedsWithin(60, TimeUnit.SECONDS);
+    }
+
+    @Test
+    void exemptsFromQuotasByTheProofAndNotByTheClientId(@TempDir Path directory) throws Exception {
+        server.clientQuotas()
+                .update(Map.of(
+                        new ClientQuotaEntity(Map.of(ClientQuotaEntity.CLIENT_ID, "broker")),
+                        Map.of("request_percentage", 1e-9)));
+        assertThat(throttleMs(broker, 1)).as("another broker").isZero();
+        assertThat(throttleMs(broker, 0)).as("the broker itself").isZero();
+        BrokerKey otherKey = BrokerKey.open(directory, Optional.empty(), false);
+        try (var client = new BrokerConnections(0, _ -> Optional.of(address), null, otherKey, 600_000, 1)) {
+            assertThat(throttleMs(client, 1)).as("without a proof").isPositive();
+            assertThat(throttleMs(client, 0))
+                    .as("with the proof of another process")
+                    .isPositive();
+        }
+    }
+
+    private static int throttleMs(BrokerConnections sender, int brokerId) throws Exception {
+        return sender.send(
+                        brokerId, ApiKeys.HEARTBEAT, VERSION, new HeartbeatRequestData(), new HeartbeatResponseData())
+                .get(60, TimeUnit.SECONDS)
+                .throttleTimeMs();
     }
 
     @Test

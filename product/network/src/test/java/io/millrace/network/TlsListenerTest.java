@@ -82,7 +82,7 @@ class TlsListenerTest {
 
     private CompletableFuture<HeartbeatResponseData> heartbeat(BrokerTls tls, int generationId) {
         BrokerConnections client =
-                new BrokerConnections(broker -> Optional.of(address), tls, null, TimeUnit.SECONDS.toMillis(20), 1);
+                new BrokerConnections(0, broker -> Optional.of(address), tls, null, TimeUnit.SECONDS.toMillis(20), 1);
         connections.add(client);
         return client.send(
                 1,

@@ -1,6 +1,5 @@
 package io.millrace.protocol;
 
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -12,8 +11,6 @@ public interface BrokerRequests {
 
     /** Client id of brokers in other requests. */
     String BROKER_CLIENT_ID = "broker";
-
-    Set<String> CLIENT_IDS = Set.of(FOLLOWER_CLIENT_ID, BROKER_CLIENT_ID);
 
     /**
      * Sends a request and reads its response. Fails if the broker is unknown, unreachable, or does not respond in time;

@@ -5,7 +5,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +41,9 @@ public final class BrokerKey {
     private final Path file;
     private volatile @Nullable ClusterKey key;
     private volatile boolean agreed;
+
+    /** The key for this broker's connections to itself, which need no agreement. Never stored; null until the first one. */
+    private final AtomicReference<@Nullable ClusterKey> ownKey = new AtomicReference<>();
 
     private BrokerKey(Path file, @Nullable ClusterKey key) {
         this.file = file;
@@ -122,9 +128,15 @@ public final class BrokerKey {
         return present.proof(ClusterKey.End.CLIENT, challenge);
     }
 
-    /** Whether the proof is that of a broker with the same key. */
+    /** Returns a proof that only this process accepts. */
+    public byte[] proofForItself(byte[] challenge) {
+        ownKey.compareAndSet(null, ClusterKey.random());
+        return Objects.requireNonNull(ownKey.get()).proof(ClusterKey.End.CLIENT, challenge);
+    }
+
+    /** Whether the proof is that of a broker with the same key, or of this one. */
     public boolean isProof(byte[] proof, byte[] challenge) {
-        ClusterKey present = key;
-        return present != null && present.isProof(proof, ClusterKey.End.CLIENT, challenge);
+        return Stream.of(key, ownKey.get())
+                .anyMatch(each -> each != null && each.isProof(proof, ClusterKey.End.CLIENT, challenge));
     }
 }

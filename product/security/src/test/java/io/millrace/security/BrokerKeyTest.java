@@ -19,6 +19,16 @@ class BrokerKeyTest {
     }
 
     @Test
+    void acceptsItsOwnProofWithoutAKeyOfTheCluster() throws Exception {
+        BrokerKey key = open(Optional.empty(), false);
+        byte[] first = key.proofForItself(challenge);
+        assertThat(key.proofForItself(challenge)).isEqualTo(first);
+        assertThat(key.isProof(first, challenge)).isTrue();
+        assertThat(open(Optional.empty(), false).isProof(first, challenge)).isFalse();
+        assertThat(meta).isEmptyDirectory();
+    }
+
+    @Test
     void keepsAgreedKeyForTheNextStart() throws Exception {
         BrokerKey key = open(Optional.empty(), false);
         assertThat(key.isKnown()).isFalse();

@@ -262,6 +262,7 @@ final class BrokerStartup {
 
     private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
         BrokerConnections connections = opened.add(new BrokerConnections(
+                metadata.brokerId(),
                 new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
                 network.listeners().brokerTls(),
                 network.listeners().brokerKey(),

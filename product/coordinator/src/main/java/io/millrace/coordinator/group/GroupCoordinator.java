@@ -149,9 +149,9 @@ public interface GroupCoordinator extends ShardElectionListener, AutoCloseable {
      * @param visibleTopics the topics that the client may see. Its regular expressions match no others
      */
     record GroupClient(short apiVersion, String clientId, String clientHost, Predicate<String> visibleTopics) {
-        /** A client that may see all topics. */
+        /** A client for requests without regular expressions. It sees no topics. */
         public GroupClient(short apiVersion, String clientId, String clientHost) {
-            this(apiVersion, clientId, clientHost, _ -> true);
+            this(apiVersion, clientId, clientHost, _ -> false);
         }
     }
 

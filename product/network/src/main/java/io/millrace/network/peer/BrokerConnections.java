@@ -64,6 +64,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private static final long TIMEOUT_CHECK_MS = 1_000;
     private static final long SHUTDOWN_MS_MAX = 500;
 
+    private final int thisBrokerId;
     private final IntFunction<Optional<InetSocketAddress>> addresses;
     private final @Nullable BrokerTls tls;
     private final @Nullable BrokerKey key;
@@ -93,12 +94,14 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
      * @param responseMsMax {@code replica.socket.timeout.ms}
      */
     public BrokerConnections(
+            int thisBrokerId,
             IntFunction<Optional<InetSocketAddress>> addresses,
             @Nullable BrokerTls tls,
             @Nullable BrokerKey key,
             long responseMsMax,
             int eventLoopsMax) {
         this.eventLoopsMax = eventLoopsMax;
+        this.thisBrokerId = thisBrokerId;
         this.key = key;
         this.addresses = addresses;
         this.tls = tls;
@@ -230,7 +233,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
         @Override
         public boolean canAuthenticate() {
-            return tls != null || (key != null && key.isAgreed());
+            return tls != null || (key != null && (key.isAgreed() || brokerId == thisBrokerId));
         }
 
         /** Without a file descriptor there is no channel, and Netty reports that on another thread. */
@@ -252,7 +255,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             BrokerConnection connection = new BrokerConnection(canAuthenticate(), onRoom);
             CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
             var _ = bootstrap(loop, connection).connect(address.get()).addListener((ChannelFutureListener)
-                    done -> opened(done, connection, connected));
+                    done -> opened(brokerId, done, connection, connected));
             return connected;
         }
     }
@@ -278,12 +281,15 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     }
 
     private void opened(
-            ChannelFuture done, BrokerConnection connection, CompletableFuture<BrokerConnection> connected) {
+            int brokerId,
+            ChannelFuture done,
+            BrokerConnection connection,
+            CompletableFuture<BrokerConnection> connected) {
         if (!done.isSuccess()) {
             connected.completeExceptionally(done.cause());
             return;
         }
-        var _ = authenticate(done.channel(), connection).whenComplete((_, failure) -> {
+        var _ = authenticate(brokerId, done.channel(), connection).whenComplete((_, failure) -> {
             if (failure == null) {
                 connected.complete(connection);
             } else {
@@ -292,12 +298,12 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         });
     }
 
-    private CompletableFuture<Void> authenticate(Channel channel, BrokerConnection connection) {
+    private CompletableFuture<Void> authenticate(int brokerId, Channel channel, BrokerConnection connection) {
         if (tls != null) {
             return BrokerAuthClient.authenticate(tls, channel, connection);
         }
         return key != null && connection.isAuthenticated()
-                ? BrokerKeyClient.authenticate(key, channel)
+                ? BrokerKeyClient.authenticate(brokerId == thisBrokerId ? key::proofForItself : key::proof, channel)
                 : CompletableFuture.completedFuture(null);
     }
 

@@ -9,21 +9,22 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** Proves to another broker, on a connection without TLS, that this one knows the key. Owned by the event loop. */
 final class BrokerKeyClient extends ChannelInboundHandlerAdapter {
     private static final long TIMEOUT_MS = 10_000;
 
-    private final BrokerKey key;
+    private final UnaryOperator<byte[]> proof;
     private final CompletableFuture<Void> authenticated = new CompletableFuture<>();
 
-    private BrokerKeyClient(BrokerKey key) {
-        this.key = key;
+    private BrokerKeyClient(UnaryOperator<byte[]> proof) {
+        this.proof = proof;
     }
 
     /** Completes when the proof has been sent. If that fails, the channel is closed. */
-    static CompletableFuture<Void> authenticate(BrokerKey key, Channel channel) {
-        BrokerKeyClient client = new BrokerKeyClient(key);
+    static CompletableFuture<Void> authenticate(UnaryOperator<byte[]> proof, Channel channel) {
+        BrokerKeyClient client = new BrokerKeyClient(proof);
         channel.pipeline().addFirst(client);
         var _ = channel.writeAndFlush(Unpooled.copyLong(BrokerKey.MAGIC));
         var _ = channel.eventLoop().schedule(() -> client.fail(channel), TIMEOUT_MS, TimeUnit.MILLISECONDS);
@@ -40,7 +41,7 @@ final class BrokerKeyClient extends ChannelInboundHandlerAdapter {
         }
         byte[] challenge = new byte[BrokerKey.CHALLENGE_BYTES];
         received.readBytes(challenge).release();
-        var _ = context.writeAndFlush(Unpooled.wrappedBuffer(key.proof(challenge)));
+        var _ = context.writeAndFlush(Unpooled.wrappedBuffer(proof.apply(challenge)));
         context.pipeline().remove(this);
         authenticated.complete(null);
     }

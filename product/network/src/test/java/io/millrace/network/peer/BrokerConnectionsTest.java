@@ -32,7 +32,7 @@ class BrokerConnectionsTest {
 
     private final NetworkServer server = new NetworkServer(
             NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
-    private BrokerConnections connections = new BrokerConnections(broker -> Optional.empty(), null, null, 1, 1);
+    private BrokerConnections connections = new BrokerConnections(0, broker -> Optional.empty(), null, null, 1, 1);
 
     @BeforeEach
     void serve() throws IOException {
@@ -40,6 +40,7 @@ class BrokerConnectionsTest {
         InetSocketAddress address =
                 server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
         connections = new BrokerConnections(
+                0,
                 broker -> broker == BROKER ? Optional.of(address) : Optional.empty(),
                 null,
                 null,

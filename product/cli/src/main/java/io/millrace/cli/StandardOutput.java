@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.system.OsError;
 import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,7 +28,7 @@ final class StandardOutput extends FilterOutputStream {
     @Nullable
     String problem() {
         IOException last = failure;
-        return last == null || String.valueOf(last.getMessage()).contains("Broken pipe")
+        return last == null || OsError.of(last) == OsError.BROKEN_PIPE
                 ? null
                 : "The output is incomplete: " + last.getMessage() + ". Check the file or device that it goes to.";
     }

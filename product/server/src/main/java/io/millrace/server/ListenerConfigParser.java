@@ -6,6 +6,7 @@ import io.millrace.metadata.config.keys.BrokerSaslKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.SaslExchange;
+import io.millrace.server.settings.InsecureListenerException;
 import java.net.UnknownHostException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -252,9 +253,9 @@ final class ListenerConfigParser {
     private static void requireLoopback(String key, ListenerConfig listener, String advice) {
         try {
             if (!listener.isLoopback()) {
-                throw invalid(
+                throw new InsecureListenerException(
                         key,
-                        listener,
+                        listener.toString(),
                         "other machines could connect without TLS and authentication. " + advice
                                 + " or allow this with --insecure (insecure=true)");
             }

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Errors of the operating system that do not mean a broken disk or network. The JDK reports only their texts, not their
+ * Errors of the operating system that need a reaction of their own. The JDK reports only their texts, not their
  * numbers. The patterns have the English texts of glibc, musl, macOS and Windows. A JVM that the launcher has not started with
  * {@code LC_MESSAGES=C} needs {@link #addTranslations}.
  */
@@ -24,6 +24,10 @@ public enum OsError {
     /** EINTR, EAGAIN. */
     TRY_AGAIN("Interrupted system call|Resource temporarily unavailable"),
     CONNECTION_REFUSED("Connection refused"),
+    /** EPIPE. */
+    BROKEN_PIPE("Broken pipe"),
+    /** EIO, EUCLEAN, ENODEV, ESTALE, EREMOTEIO: errors that a file can have, but not a socket. */
+    FILE_FAULT("Input/output error|I/O error|Structure needs cleaning|No such device|Stale file handle"),
     /** All other errors. */
     OTHER("");
 

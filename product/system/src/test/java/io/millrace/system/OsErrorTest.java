@@ -26,8 +26,10 @@ class OsErrorTest {
         "NO_SPACE, There is not enough space on the disk",
         "TOO_MANY_FILES, No file descriptors available",
         "NO_MEMORY, Out of memory",
-        "OTHER, I/O error",
-        "OTHER, Input/output error"
+        "BROKEN_PIPE, Broken pipe",
+        "OTHER, Connection reset by peer",
+        "FILE_FAULT, I/O error",
+        "FILE_FAULT, Input/output error"
     })
     void recognizesErrorByText(OsError expected, String text) {
         assertThat(OsError.of(new IOException(text))).isEqualTo(expected);
@@ -37,7 +39,7 @@ class OsErrorTest {
     @Test
     void ignoresPathOfFile() {
         IOException broken = new FileSystemException("/Too many open files/0", null, "Input/output error");
-        assertThat(OsError.of(broken)).isEqualTo(OsError.OTHER);
+        assertThat(OsError.of(broken)).isEqualTo(OsError.FILE_FAULT);
     }
 
     @Test

@@ -25,7 +25,7 @@ public final class CommandErrors {
             case CliException explained -> explained;
             case MigrationException e -> failure(exitCode(e.kind()), e, String.valueOf(e.getMessage()));
             case RegistryUnavailableException e -> failure(ExitCode.UNREACHABLE, e, String.valueOf(e.getMessage()));
-            case TimeoutException e -> failure(ExitCode.UNREACHABLE, e, timeout(message));
+            case TimeoutException e -> failure(ExitCode.UNREACHABLE, e, timeout(e, message));
             case DisconnectException e ->
                 failure(
                         ExitCode.UNREACHABLE,
@@ -57,7 +57,7 @@ public final class CommandErrors {
                 failure(ExitCode.FAILED, e, message + ". --from beginning starts at the first record.");
             // Kafka's message can quote a part of the password.
             case IllegalArgumentException e
-            when message.contains("JAAS config") ->
+            when ClientFailure.INVALID_JAAS_CONFIG.matches(e) ->
                 failure(
                         ExitCode.USAGE,
                         e,
@@ -83,11 +83,11 @@ public final class CommandErrors {
         };
     }
 
-    /** Kafka's consumer reports damaged records without an exception class of their own. */
     private static String explainClientFailure(KafkaException failure) {
-        String cause = message(rootCause(failure));
-        return cause.contains(" corrupt ")
-                ? cause + ". Run 'millrace cluster verify' to repair damaged records, and then this command again."
+        Throwable cause = rootCause(failure);
+        return ClientFailure.CORRUPT_RECORDS.matches(cause)
+                ? message(cause)
+                        + ". Run 'millrace cluster verify' to repair damaged records, and then this command again."
                 : message(failure) + '.';
     }
 
@@ -104,8 +104,8 @@ public final class CommandErrors {
         return cause == null ? failure : rootCause(cause);
     }
 
-    private static String timeout(String message) {
-        if (message.contains("listOffsets(api=METADATA)")) {
+    private static String timeout(TimeoutException failure, String message) {
+        if (ClientFailure.NO_LEADER.matches(failure)) {
             return "Cannot find the leader of a partition: " + message
                     + ". Run 'millrace doctor' to see which brokers are down.";
         }

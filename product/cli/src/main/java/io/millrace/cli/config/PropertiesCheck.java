@@ -6,6 +6,7 @@ import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.server.BrokerConfig;
+import io.millrace.server.settings.InsecureListenerException;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -68,15 +69,12 @@ final class PropertiesCheck {
     private void checkTogether() {
         Map<String, String> remaining = new HashMap<>(properties);
         removeInvalid(remaining);
-        List<String> problems;
+        boolean isValid;
         do {
-            problems = problems(remaining, Map.of("insecure", "true"));
-            problems.forEach(problem -> report(problem, Status.INVALID, remaining));
+            isValid = parse(remaining, Map.of("insecure", "true"));
         } while (removeInvalid(remaining));
-        if (problems.isEmpty()) {
-            for (String problem : problems(remaining, Map.of())) {
-                report(problem, problem.contains("--insecure") ? Status.WORKS_DIFFERENTLY : Status.INVALID, remaining);
-            }
+        if (isValid) {
+            parse(remaining, Map.of());
         }
     }
 
@@ -93,17 +91,25 @@ final class PropertiesCheck {
         return removed;
     }
 
-    private static List<String> problems(Map<String, String> file, Map<String, String> options) {
+    /** Reports the problems, and returns whether there are none. */
+    private boolean parse(Map<String, String> file, Map<String, String> options) {
         try {
             BrokerConfig.of(file, Map.of(), options);
-            return List.of();
+            return true;
+        } catch (InsecureListenerException e) {
+            report(
+                    String.valueOf(e.getMessage()),
+                    Status.WORKS_DIFFERENTLY,
+                    "Startup fails, because " + e.reason(),
+                    file);
         } catch (InvalidConfigurationException e) {
-            return String.valueOf(e.getMessage()).lines().toList();
+            String.valueOf(e.getMessage()).lines().forEach(problem -> report(problem, Status.INVALID, problem, file));
         }
+        return false;
     }
 
     /** Assigns a problem to the first key that its message names. */
-    private void report(String problem, Status status, Map<String, String> file) {
+    private void report(String problem, Status status, String advice, Map<String, String> file) {
         String key = WORD.matcher(problem)
                 .results()
                 .flatMap(word -> file.keySet().stream()
@@ -113,9 +119,7 @@ final class PropertiesCheck {
                         .filter(name -> problem.contains("name: " + name))
                         .findFirst())
                 .orElse(WHOLE_FILE);
-        String advice = status == Status.INVALID
-                ? problem
-                : "Startup fails, because" + problem.substring(problem.indexOf(": ") + 1);
+
         verdicts.put(key, new KeyVerdict(key, status, advice));
     }
 }

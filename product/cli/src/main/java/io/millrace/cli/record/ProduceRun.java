@@ -1,6 +1,7 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientFailure;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Terminal;
@@ -22,7 +23,6 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -216,17 +216,14 @@ final class ProduceRun {
 
     private CliException explain(Exception error, InputPlace place) {
         Throwable cause = AdminResponses.unwrapped(error);
-        // For a partition that the topic lacks, the text begins with "Partition".
-        if (cause instanceof TimeoutException
-                && String.valueOf(cause.getMessage()).startsWith("Partition ")) {
+        if (ClientFailure.UNKNOWN_PARTITION.matches(cause)) {
             return new CliException(
                     ExitCode.NOT_FOUND,
                     place.subject() + " was not written: topic '" + topic
                             + "' lacks its partition. Add partitions with 'millrace topic alter', or leave the partition out.",
                     cause);
         }
-        if (cause instanceof TimeoutException
-                && String.valueOf(cause.getMessage()).contains("not present in metadata")) {
+        if (ClientFailure.UNKNOWN_TOPIC.matches(cause)) {
             return CliException.topicNotFound(topic);
         }
         CliException explained = CommandErrors.explain(cause);

@@ -1,27 +1,20 @@
 package io.millrace.network.frame;
 
 import io.millrace.storage.LogSlice;
+import io.millrace.system.OsError;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.DefaultFileRegion;
 import io.netty.channel.unix.Errors;
 import java.io.EOFException;
 import java.io.IOException;
-import java.util.List;
 import java.util.Set;
 
 /**
  * A log slice that is sent with sendfile. Releases the slice instead of closing its file, which other slices may share.
  */
 final class LogSliceRegion extends DefaultFileRegion {
-    /** Messages of Linux for errors of a file. Errors of a socket have others. */
-    private static final List<String> FILE_ERRORS = List.of(
-            "Input/output error",
-            "Structure needs cleaning",
-            "No such device",
-            "Stale file handle",
-            "Remote I/O error");
 
-    /** The numbers of {@link #FILE_ERRORS}: EIO, EUCLEAN, ENODEV, ESTALE, EREMOTEIO. */
+    /** The numbers of {@link OsError#FILE_FAULT}. */
     private static final Set<Integer> FILE_ERROR_NUMBERS = Set.of(5, 117, 19, 116, 121);
 
     private final LogSlice slice;
@@ -60,8 +53,7 @@ final class LogSliceRegion extends DefaultFileRegion {
         if (failure instanceof Errors.NativeIoException numbered) {
             return FILE_ERROR_NUMBERS.contains(-numbered.expectedErr());
         }
-        String message = String.valueOf(failure.getMessage());
-        return FILE_ERRORS.stream().anyMatch(message::contains);
+        return OsError.of(failure) == OsError.FILE_FAULT;
     }
 
     @Override

@@ -25,7 +25,7 @@ public enum DiskFault {
         return switch (OsError.of(failure)) {
             case NO_SPACE -> DISK_FULL;
             case TOO_MANY_FILES, NO_MEMORY, TRY_AGAIN -> TRANSIENT;
-            case CONNECTION_REFUSED, OTHER -> DISK_FAILED;
+            case FILE_FAULT, BROKEN_PIPE, CONNECTION_REFUSED, OTHER -> DISK_FAILED;
         };
     }
 

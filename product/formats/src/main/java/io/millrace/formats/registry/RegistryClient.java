@@ -2,6 +2,7 @@ package io.millrace.formats.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaText;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -160,7 +161,21 @@ public final class RegistryClient {
      * @throws InvalidSchemaException if one of them does not exist, or they exceed a limit
      */
     public SchemaText withImports(SchemaSource source) throws IOException, InvalidSchemaException {
-        return new ImportFetcher(this).fetch(source);
+        return SchemaImports.<IOException>resolve(source, this::referenced);
+    }
+
+    private SchemaSource referenced(SchemaReference reference) throws IOException, InvalidSchemaException {
+        try {
+            return version(reference.subject(), reference.version(), true).source();
+        } catch (RegistryErrorException e) {
+            if (!e.isNotFound()) {
+                throw e;
+            }
+            throw new InvalidSchemaException(
+                    "The reference '" + reference.name() + "' names version " + reference.version() + " of subject '"
+                            + reference.subject() + "', which does not exist",
+                    e);
+        }
     }
 
     private Optional<JsonNode> find(RegistryRequest request) throws IOException {

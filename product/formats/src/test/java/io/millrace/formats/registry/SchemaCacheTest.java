@@ -106,6 +106,16 @@ class SchemaCacheTest {
     }
 
     @Test
+    void prefersTheNearestOfTwoReferencesWithOneName() throws Exception {
+        registry.with("a", 2, SchemaType.AVRO, "a", new SchemaReference("B", "old", 1))
+                .with("old", 3, SchemaType.AVRO, "old b")
+                .with("new", 4, SchemaType.AVRO, "new b");
+        var references = List.of(new SchemaReference("A", "a", 1), new SchemaReference("B", "new", 1));
+        SchemaText text = registry.client().withImports(new SchemaSource(SchemaType.AVRO, "c", references));
+        assertThat(text.imports()).extracting(SchemaText.Import::text).containsExactly("new b", "a");
+    }
+
+    @Test
     void namesAMissingReference() {
         registry.with("a", 2, SchemaType.AVRO, "\"B\"", new SchemaReference("B", "b", 4));
 

@@ -1,9 +1,10 @@
 package io.millrace.registry.rest;
 
 import io.millrace.formats.parser.SchemaParser;
+import io.millrace.formats.registry.SchemaImports;
+import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
-import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
@@ -11,15 +12,7 @@ import io.millrace.protocol.state.BoundedCache;
 import io.millrace.registry.state.RegistryState;
 import io.millrace.registry.state.SchemaContent;
 import io.millrace.registry.state.StoredSchema;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.Deque;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
@@ -75,62 +68,14 @@ final class Parsers {
 
     private static SchemaText text(RegistryState state, SchemaType type, String text, List<SchemaReference> references)
             throws InvalidSchemaException {
-        Imports imports = new Imports(state, type);
-        imports.add(references);
-        return new SchemaText(type, text, imports.texts);
-    }
-
-    /**
-     * Collects the referenced schemas, each after those that it refers to. If several have one name, the nearest reference counts, so
-     * that a schema can use a later version of a file than its imports do.
-     */
-    private static final class Imports {
-        private final RegistryState state;
-        private final SchemaType type;
-        private final Map<String, SchemaContent> byName = new HashMap<>();
-        private final Set<String> added = new HashSet<>();
-        private final List<SchemaText.Import> texts = new ArrayList<>();
-        private long bytes;
-
-        Imports(RegistryState state, SchemaType type) {
-            this.state = state;
-            this.type = type;
-        }
-
-        void add(List<SchemaReference> references) throws InvalidSchemaException {
-            Deque<SchemaReference> waiting = new ArrayDeque<>(references);
-            while (!waiting.isEmpty()) {
-                SchemaReference reference = waiting.removeFirst();
-                SchemaContent content = state.schemaOf(state.resolve(reference)).content();
-                if (byName.putIfAbsent(reference.name(), content) == null) {
-                    check(reference, content);
-                    waiting.addAll(content.references());
-                }
-            }
-            addInOrder(references);
-        }
-
-        private void check(SchemaReference reference, SchemaContent content) throws InvalidSchemaException {
+        references.forEach(state::resolve); // also those whose name is repeated must exist
+        return SchemaImports.resolve(new SchemaSource(type, text, references), reference -> {
+            SchemaContent content = state.schemaOf(state.resolve(reference)).content();
             if (content.type() != type) {
                 throw new InvalidSchemaException("The reference '" + reference.name() + "' names a schema of type "
                         + content.type() + ", but must name one of type " + type);
             }
-            bytes += content.text().size();
-            if (byName.size() > SchemaLimits.IMPORTS_MAX || bytes > SchemaLimits.IMPORT_BYTES_MAX) {
-                throw new InvalidSchemaException("The direct and indirect references exceed the limit of "
-                        + SchemaLimits.IMPORTS_MAX + " schemas or " + SchemaLimits.IMPORT_BYTES_MAX + " bytes");
-            }
-        }
-
-        private void addInOrder(List<SchemaReference> references) {
-            for (SchemaReference reference : references) {
-                if (added.add(reference.name())) {
-                    SchemaContent content = Objects.requireNonNull(byName.get(reference.name()));
-                    addInOrder(content.references());
-                    texts.add(new SchemaText.Import(
-                            reference.name(), content.text().expand()));
-                }
-            }
-        }
+            return new SchemaSource(type, content.text().expand(), content.references());
+        });
     }
 }

@@ -114,10 +114,11 @@ final class DeletedTopicCommands {
     static Applied expire(ClusterImage image, ExpireDeletedTopics command) {
         FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         DeletedTopics deleted = image.deleted();
-        for (Kept kept : image.deleted().kept().values()) {
-            if (kept.deletedMs() <= command.deletedUntilMs()) {
-                deleted = deleted.without(kept.id());
+        for (Kept kept : image.deleted().oldestFirst()) {
+            if (kept.deletedMs() > command.deletedUntilMs()) {
+                break;
             }
+            deleted = deleted.without(kept.id());
         }
         return ImageBuilder.of(image).deleted(deleted).doneIfChanged(new CommandResult.Done());
     }

@@ -160,9 +160,7 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
     }
 
     private PartitionData readForFollower(
-            Partition partition, PartitionLog log, FetchedPartition requested, Follower follower, Limits wanted) {
-        Limits limits =
-                replication.isThrottled(partition, follower.brokerId()) ? new Limits(wanted.end(), 0, false) : wanted;
+            Partition partition, PartitionLog log, FetchedPartition requested, Follower follower, Limits limits) {
         LogSlice records = mayRead(log, requested, limits)
                 ? partition.read(
                         requested.fetchOffset(), Math.max(0, limits.maxBytes()), limits.end(), limits.atLeastOneBatch())

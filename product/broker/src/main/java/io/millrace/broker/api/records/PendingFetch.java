@@ -164,7 +164,9 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
                 fetchContext.watch(requested, partition, fetcher.isolation(), isThrottled ? 0 : requested.maxBytes());
         int maxBytesLeft = (int) Math.min(requested.maxBytes(), maxBytes - bytesRead);
         boolean fitsWhenCut = requested.hasStrictLimit() && maxBytesLeft == requested.maxBytes();
-        var limits = new PartitionReader.Limits(limit, maxBytesLeft, bytesRead == 0 || fitsWhenCut);
+        var limits = isThrottled
+                ? new PartitionReader.Limits(limit, 0, false)
+                : new PartitionReader.Limits(limit, maxBytesLeft, bytesRead == 0 || fitsWhenCut);
         PartitionReader.PartitionRead read = reader.read(partition, requested, fetcher, limits, isFirstRead, downloads);
         PartitionData result = read.data();
         if (read.isDelayed()) {

@@ -67,19 +67,22 @@ public final class OffsetFetch {
     }
 
     private OffsetFetchResponseTopics offsets(String groupId, OffsetFetchRequestTopics topic, boolean requireStable) {
+        VisibleOffsets visible = new VisibleOffsets(store, image.get());
         return new OffsetFetchResponseTopics()
                 .setTopicId(topic.topicId())
                 .setName(topic.name())
                 .setPartitions(topic.partitionIndexes().stream()
                         .map(index -> new TopicPartition(topic.name(), index))
                         .map(partition -> response(
-                                groupId, partition, offset(groupId, partition, topic.topicId()), requireStable))
+                                groupId,
+                                partition,
+                                ofTopic(visible.get(groupId, partition), topic.topicId()),
+                                requireStable))
                         .toList());
     }
 
     /** Null if there is no offset, or if it was committed for a deleted topic of the same name. */
-    private @Nullable OffsetCommitValue offset(String groupId, TopicPartition partition, Uuid topicId) {
-        OffsetCommitValue value = new VisibleOffsets(store, image.get()).get(groupId, partition);
+    private static @Nullable OffsetCommitValue ofTopic(@Nullable OffsetCommitValue value, Uuid topicId) {
         boolean isOtherTopic = value != null
                 && !value.topicId().equals(Uuid.ZERO_UUID)
                 && !topicId.equals(Uuid.ZERO_UUID)

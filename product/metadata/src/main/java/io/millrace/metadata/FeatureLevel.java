@@ -58,10 +58,13 @@ public final class FeatureLevel {
     /** @throws RefusedCommandException if the cluster is below this level */
     public static void require(ClusterImage image, int level) {
         if (image.featureLevel() < level) {
-            throw new RefusedCommandException(
-                    Errors.UNSUPPORTED_VERSION,
-                    "The request needs feature level " + level + ", but the cluster is at level " + image.featureLevel()
-                            + ". 'millrace cluster upgrade' shows how to raise it");
+            throw new RefusedCommandException(Errors.UNSUPPORTED_VERSION, tooLowMessage("The request", level, image));
         }
+    }
+
+    /** Returns the message for a feature that needs a higher level than the cluster has. */
+    public static String tooLowMessage(String feature, int level, ClusterImage image) {
+        return feature + " needs feature level " + level + ", but the cluster is at level " + image.featureLevel()
+                + ". 'millrace cluster upgrade' shows how to raise it";
     }
 }

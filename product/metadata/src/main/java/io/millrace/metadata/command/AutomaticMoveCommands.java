@@ -67,13 +67,7 @@ final class AutomaticMoveCommands {
 
     private static PartitionImage move(ImageBuilder next, MoveKind kind, PartitionMove move) {
         ClusterImage image = next.image();
-        TopicImage topic = image.topic(move.topicId())
-                .filter(found -> move.partition() >= 0
-                        && move.partition() < found.partitions().size())
-                .orElseThrow(() -> new RefusedCommandException(
-                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                        "Partition " + move.partition() + " of the topic with id " + move.topicId()
-                                + " does not exist"));
+        TopicImage topic = TopicCommands.requirePartition(image, move.topicId(), move.partition());
         PartitionImage before = topic.partitions().get(move.partition());
         Optional<AutomaticMove> running = image.repair().move(topic.id(), move.partition());
         if (before.isReassigning() && running.isEmpty()) {

@@ -12,7 +12,6 @@ import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,12 +46,7 @@ final class ElectionCommands {
     static Applied reportDamage(ClusterImage image, ReportDamage report) {
         FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         BrokerCommands.requireCurrent(image, report.brokerId(), report.brokerEpoch());
-        TopicImage topic = image.topic(report.topicId())
-                .filter(found -> report.partition() >= 0
-                        && report.partition() < found.partitions().size())
-                .orElseThrow(() -> new RefusedCommandException(
-                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
-                        "No partition " + report.partition() + " of the topic with id " + report.topicId()));
+        TopicImage topic = TopicCommands.requirePartition(image, report.topicId(), report.partition());
         PartitionImage after = new PartitionChangeBuilder(
                         topic.partitions().get(report.partition()),
                         ElectionSettings.of(image, topic.name()),

@@ -23,6 +23,16 @@ import org.pcollections.TreePVector;
 final class TopicCommands {
     private TopicCommands() {}
 
+    /** Returns the topic of a partition, and refuses the command if either does not exist. */
+    static TopicImage requirePartition(ClusterImage image, Uuid topicId, int partition) {
+        return image.topic(topicId)
+                .filter(found ->
+                        partition >= 0 && partition < found.partitions().size())
+                .orElseThrow(() -> new RefusedCommandException(
+                        Errors.UNKNOWN_TOPIC_OR_PARTITION,
+                        "Partition " + partition + " of the topic with id " + topicId + " does not exist"));
+    }
+
     static Applied create(ClusterImage image, CreateTopic command) {
         String name = command.name();
         requireFreeName(image, name);

@@ -94,9 +94,7 @@ public final class AgreedStore {
     /** Returns why the cluster cannot start to use the URL of a broker yet. Fenced brokers meet {@link #conflict} when they return. */
     public static Optional<String> obstacle(ClusterImage image, int brokerId, String url) {
         if (image.featureLevel() < FeatureLevel.TIERED_STORAGE) {
-            return Optional.of("Tiered storage needs feature level " + FeatureLevel.TIERED_STORAGE
-                    + ", but the cluster is at level " + image.featureLevel()
-                    + ". 'millrace cluster upgrade' shows how to raise it");
+            return Optional.of(FeatureLevel.tooLowMessage("Tiered storage", FeatureLevel.TIERED_STORAGE, image));
         }
         Stream<Integer> others = image.brokers().values().stream()
                 .filter(broker -> !broker.fenced() && broker.id() != brokerId)

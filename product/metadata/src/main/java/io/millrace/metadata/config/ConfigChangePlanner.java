@@ -218,9 +218,8 @@ public final class ConfigChangePlanner {
                 .filter(key -> image.featureLevel() < FeatureLevel.SCHEMAS && TopicConfigs.Validation.isKey(key))
                 .findFirst()
                 .ifPresent(key -> {
-                    throw new InvalidConfigurationException(key + " needs feature level " + FeatureLevel.SCHEMAS
-                            + ", but the cluster is at level " + image.featureLevel()
-                            + ". 'millrace cluster upgrade' shows how to raise it");
+                    throw new InvalidConfigurationException(
+                            FeatureLevel.tooLowMessage(key, FeatureLevel.SCHEMAS, image));
                 });
     }
 

@@ -152,10 +152,7 @@ final class RoutedRequest {
     private CompletableFuture<RegistryResponse> sendWithoutTopic(ClusterImage image) {
         if (image.featureLevel() < FeatureLevel.SCHEMAS) {
             return CompletableFuture.completedFuture(RegistryErrors.of(
-                    501,
-                    "The schema registry needs feature level "
-                            + FeatureLevel.SCHEMAS + ", but the cluster is at level " + image.featureLevel()
-                            + ". 'millrace cluster upgrade' shows how to raise it"));
+                    501, FeatureLevel.tooLowMessage("The schema registry", FeatureLevel.SCHEMAS, image)));
         }
         return needsTopic
                 ? CompletableFuture.completedFuture(createTopic(image))

@@ -34,7 +34,6 @@ final class JournalFormatV1 {
     static final int HEAD_BYTES = 18;
     static final int FRAME_CRC = 4;
     static final int FRAME_HEAD_BYTES = 8;
-    static final int ENTRY_HEAD_BYTES = 46;
 
     private JournalFormatV1() {}
 

@@ -1,6 +1,5 @@
 package io.millrace.broker.api.share;
 
-import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -14,34 +13,15 @@ import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.Partiti
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** DeleteShareGroupState, version 0: deletes the state of share-partitions (KIP-932). For brokers only. */
-public final class DeleteShareGroupStateHandler implements ApiHandler<DeleteShareGroupStateRequestData> {
-    private final ShareStateStore states;
-
-    /** @param states the share coordinator on this broker */
+public final class DeleteShareGroupStateHandler extends ShareStateHandler<DeleteShareGroupStateRequestData> {
     public DeleteShareGroupStateHandler(ShareStateStore states) {
-        this.states = states;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_SHARE_GROUP_STATE;
-    }
-
-    @Override
-    public Class<DeleteShareGroupStateRequestData> requestType() {
-        return DeleteShareGroupStateRequestData.class;
-    }
-
-    @Override
-    public void authorize(RequestContext context, DeleteShareGroupStateRequestData request) {
-        ShareStateRequests.requireBroker(context);
+        super(ApiKeys.DELETE_SHARE_GROUP_STATE, DeleteShareGroupStateRequestData.class, states);
     }
 
     @Override
     public CompletionStage<DeleteShareGroupStateResponseData> handle(
             RequestContext context, DeleteShareGroupStateRequestData request) {
-        return ShareStateRequests.submit(
-                        states,
+        return submit(
                         request.topics(),
                         topic -> topic.partitions().stream()
                                 .<ShareStateRequest>map(partition -> new ShareStateRequest.Delete(new SharePartitionKey(

@@ -1,6 +1,5 @@
 package io.millrace.broker.api.share;
 
-import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -15,34 +14,15 @@ import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.Par
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** InitializeShareGroupState, version 0: sets where a share group starts in partitions (KIP-932). For brokers only. */
-public final class InitializeShareGroupStateHandler implements ApiHandler<InitializeShareGroupStateRequestData> {
-    private final ShareStateStore states;
-
-    /** @param states the share coordinator on this broker */
+public final class InitializeShareGroupStateHandler extends ShareStateHandler<InitializeShareGroupStateRequestData> {
     public InitializeShareGroupStateHandler(ShareStateStore states) {
-        this.states = states;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.INITIALIZE_SHARE_GROUP_STATE;
-    }
-
-    @Override
-    public Class<InitializeShareGroupStateRequestData> requestType() {
-        return InitializeShareGroupStateRequestData.class;
-    }
-
-    @Override
-    public void authorize(RequestContext context, InitializeShareGroupStateRequestData request) {
-        ShareStateRequests.requireBroker(context);
+        super(ApiKeys.INITIALIZE_SHARE_GROUP_STATE, InitializeShareGroupStateRequestData.class, states);
     }
 
     @Override
     public CompletionStage<InitializeShareGroupStateResponseData> handle(
             RequestContext context, InitializeShareGroupStateRequestData request) {
-        return ShareStateRequests.submit(
-                        states,
+        return submit(
                         request.topics(),
                         topic -> topic.partitions().stream()
                                 .map(partition -> request(

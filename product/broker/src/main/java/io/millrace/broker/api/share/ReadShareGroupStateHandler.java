@@ -1,6 +1,5 @@
 package io.millrace.broker.api.share;
 
-import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -17,34 +16,15 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ReadShareGroupState, version 0: returns the state of share-partitions to the leader of the partitions (KIP-932). For brokers only. */
-public final class ReadShareGroupStateHandler implements ApiHandler<ReadShareGroupStateRequestData> {
-    private final ShareStateStore states;
-
-    /** @param states the share coordinator on this broker */
+public final class ReadShareGroupStateHandler extends ShareStateHandler<ReadShareGroupStateRequestData> {
     public ReadShareGroupStateHandler(ShareStateStore states) {
-        this.states = states;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.READ_SHARE_GROUP_STATE;
-    }
-
-    @Override
-    public Class<ReadShareGroupStateRequestData> requestType() {
-        return ReadShareGroupStateRequestData.class;
-    }
-
-    @Override
-    public void authorize(RequestContext context, ReadShareGroupStateRequestData request) {
-        ShareStateRequests.requireBroker(context);
+        super(ApiKeys.READ_SHARE_GROUP_STATE, ReadShareGroupStateRequestData.class, states);
     }
 
     @Override
     public CompletionStage<ReadShareGroupStateResponseData> handle(
             RequestContext context, ReadShareGroupStateRequestData request) {
-        return ShareStateRequests.submit(
-                        states,
+        return submit(
                         request.topics(),
                         topic -> topic.partitions().stream()
                                 .map(partition -> request(

@@ -1,6 +1,5 @@
 package io.millrace.broker.api.share;
 
-import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -14,34 +13,15 @@ import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData.Re
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** ReadShareGroupStateSummary, versions 0 and 1: returns the start offsets of share-partitions (KIP-932). For brokers only. */
-public final class ReadShareGroupStateSummaryHandler implements ApiHandler<ReadShareGroupStateSummaryRequestData> {
-    private final ShareStateStore states;
-
-    /** @param states the share coordinator on this broker */
+public final class ReadShareGroupStateSummaryHandler extends ShareStateHandler<ReadShareGroupStateSummaryRequestData> {
     public ReadShareGroupStateSummaryHandler(ShareStateStore states) {
-        this.states = states;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY;
-    }
-
-    @Override
-    public Class<ReadShareGroupStateSummaryRequestData> requestType() {
-        return ReadShareGroupStateSummaryRequestData.class;
-    }
-
-    @Override
-    public void authorize(RequestContext context, ReadShareGroupStateSummaryRequestData request) {
-        ShareStateRequests.requireBroker(context);
+        super(ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY, ReadShareGroupStateSummaryRequestData.class, states);
     }
 
     @Override
     public CompletionStage<ReadShareGroupStateSummaryResponseData> handle(
             RequestContext context, ReadShareGroupStateSummaryRequestData request) {
-        return ShareStateRequests.submit(
-                        states,
+        return submit(
                         request.topics(),
                         topic -> topic.partitions().stream()
                                 .<ShareStateRequest>map(

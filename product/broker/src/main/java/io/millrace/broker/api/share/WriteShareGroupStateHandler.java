@@ -1,6 +1,5 @@
 package io.millrace.broker.api.share;
 
-import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -16,34 +15,15 @@ import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteSta
 import org.apache.kafka.common.protocol.ApiKeys;
 
 /** WriteShareGroupState, versions 0 and 1: stores changes of share-partitions for the leader of the partitions (KIP-932). For brokers only. */
-public final class WriteShareGroupStateHandler implements ApiHandler<WriteShareGroupStateRequestData> {
-    private final ShareStateStore states;
-
-    /** @param states the share coordinator on this broker */
+public final class WriteShareGroupStateHandler extends ShareStateHandler<WriteShareGroupStateRequestData> {
     public WriteShareGroupStateHandler(ShareStateStore states) {
-        this.states = states;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.WRITE_SHARE_GROUP_STATE;
-    }
-
-    @Override
-    public Class<WriteShareGroupStateRequestData> requestType() {
-        return WriteShareGroupStateRequestData.class;
-    }
-
-    @Override
-    public void authorize(RequestContext context, WriteShareGroupStateRequestData request) {
-        ShareStateRequests.requireBroker(context);
+        super(ApiKeys.WRITE_SHARE_GROUP_STATE, WriteShareGroupStateRequestData.class, states);
     }
 
     @Override
     public CompletionStage<WriteShareGroupStateResponseData> handle(
             RequestContext context, WriteShareGroupStateRequestData request) {
-        return ShareStateRequests.submit(
-                        states,
+        return submit(
                         request.topics(),
                         topic -> topic.partitions().stream()
                                 .map(partition -> request(

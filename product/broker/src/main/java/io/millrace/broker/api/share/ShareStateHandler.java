@@ -1,5 +1,6 @@
 package io.millrace.broker.api.share;
 
+import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -10,16 +11,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 
-/** What the requests of brokers to the share coordinator have in common. */
-final class ShareStateRequests {
-    private ShareStateRequests() {}
+/** The base of the handlers for requests of brokers to the share coordinator. */
+abstract class ShareStateHandler<Q extends ApiMessage> implements ApiHandler<Q> {
+    private final ApiKeys key;
+    private final Class<Q> requestType;
+    private final ShareStateStore states;
+
+    /** @param states the share coordinator on this broker */
+    ShareStateHandler(ApiKeys key, Class<Q> requestType, ShareStateStore states) {
+        this.key = key;
+        this.requestType = requestType;
+        this.states = states;
+    }
+
+    @Override
+    public final ApiKeys key() {
+        return key;
+    }
+
+    @Override
+    public final Class<Q> requestType() {
+        return requestType;
+    }
 
     /** The result for one partition of a topic. */
     record Result(int partition, ShareStateResult result) {}
 
     /** A client that writes the state could let records be lost or repeated. */
-    static void requireBroker(RequestContext context) {
+    @Override
+    public final void authorize(RequestContext context, Q request) {
         if (!context.mayBeBroker()) {
             throw new ClusterAuthorizationException(
                     "Only brokers of this cluster may access the state of share groups.");
@@ -32,11 +55,8 @@ final class ShareStateRequests {
      * @param requests the requests of a topic
      * @param result combines the results of its partitions
      */
-    static <T, R> CompletableFuture<List<R>> submit(
-            ShareStateStore states,
-            List<T> topics,
-            Function<T, List<ShareStateRequest>> requests,
-            BiFunction<T, List<Result>, R> result) {
+    final <T, R> CompletableFuture<List<R>> submit(
+            List<T> topics, Function<T, List<ShareStateRequest>> requests, BiFunction<T, List<Result>, R> result) {
         return Futures.collect(topics.stream()
                 .map(topic -> Futures.collect(requests.apply(topic).stream()
                                 .map(request -> states.submit(request)

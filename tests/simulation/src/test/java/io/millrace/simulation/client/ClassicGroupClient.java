@@ -92,7 +92,7 @@ final class ClassicGroupClient {
     private <T extends ApiMessage> void send(
             int broker, ApiKeys key, int version, ApiMessage request, Class<T> type, Consumer<T> next) {
         int thisAttempt = attempt;
-        var _ = client.send(broker, key, version, request).whenComplete((response, failure) -> {
+        client.send(broker, key, version, request, response -> {
             if (thisAttempt != attempt) {
                 return;
             }

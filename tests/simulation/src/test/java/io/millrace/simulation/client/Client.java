@@ -9,8 +9,8 @@ import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
@@ -18,6 +18,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.jspecify.annotations.Nullable;
 
 /** The part that all simulated clients share: a process on a host of its own, its connections, and the leaders of one topic. */
 public final class Client {
@@ -68,9 +69,19 @@ public final class Client {
         return cluster.timeline().random().nextInt(cluster.hosts().size());
     }
 
-    /** Completes with the response, or with a DisconnectException. */
-    CompletableFuture<ApiMessage> send(int broker, ApiKeys key, int version, ApiMessage request) {
-        return connections.send(broker, key, (short) version, request, TIMEOUT_NANOS);
+    /** Continues with the response, or with null if the connection has ended. An exception of {@code next} fails the run. */
+    void send(int broker, ApiKeys key, int version, ApiMessage request, Consumer<@Nullable ApiMessage> next) {
+        var _ = connections
+                .send(broker, key, (short) version, request, TIMEOUT_NANOS)
+                .exceptionally(_ -> null)
+                .thenAccept(next)
+                .exceptionally(failure -> {
+                    process.after(0, () -> {
+                        throw new AssertionError(
+                                name + " has failed on a response to " + key + ": " + failure, failure);
+                    });
+                    return null;
+                });
     }
 
     KnownLeader leader(int partition) {
@@ -95,13 +106,12 @@ public final class Client {
     void refreshLeaders(Runnable next) {
         MetadataRequestData request = new MetadataRequestData();
         request.topics().add(new MetadataRequestTopic().setName(topic));
-        var _ = send(randomBroker(), ApiKeys.METADATA, METADATA_VERSION, request)
-                .whenComplete((received, failure) -> {
-                    if (received instanceof MetadataResponseData response) {
-                        response.topics().forEach(this::updateLeaders);
-                    }
-                    next.run();
-                });
+        send(randomBroker(), ApiKeys.METADATA, METADATA_VERSION, request, received -> {
+            if (received instanceof MetadataResponseData response) {
+                response.topics().forEach(this::updateLeaders);
+            }
+            next.run();
+        });
     }
 
     private void updateLeaders(MetadataResponseTopic response) {

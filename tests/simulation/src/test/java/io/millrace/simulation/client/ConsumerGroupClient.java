@@ -75,9 +75,12 @@ final class ConsumerGroupClient {
             later(this::start);
             return;
         }
-        var _ = client.send(coordinator.broker(), key, version, request)
-                .whenComplete(
-                        (response, failure) -> next.accept(type.isInstance(response) ? type.cast(response) : null));
+        client.send(
+                coordinator.broker(),
+                key,
+                version,
+                request,
+                response -> next.accept(type.isInstance(response) ? type.cast(response) : null));
     }
 
     private void later(Runnable next) {
@@ -115,6 +118,13 @@ final class ConsumerGroupClient {
     }
 
     private void onError(Errors error) {
+        if (error == Errors.GROUP_ID_NOT_FOUND) {
+            // The group has become a classic one without this member. That is fatal for Kafka's consumer, so the
+            // application restarts.
+            releaseAll();
+            later(this::restart);
+            return;
+        }
         if (FENCED.contains(error)) {
             releaseAll();
         }

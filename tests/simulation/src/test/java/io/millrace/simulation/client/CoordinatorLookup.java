@@ -30,12 +30,11 @@ final class CoordinatorLookup implements BrokerLookup {
     public void refresh(Runnable next) {
         FindCoordinatorRequestData request =
                 new FindCoordinatorRequestData().setKeyType(type.id()).setCoordinatorKeys(List.of(key));
-        var _ = client.send(client.randomBroker(), ApiKeys.FIND_COORDINATOR, VERSION, request)
-                .whenComplete((received, failure) -> {
-                    if (received instanceof FindCoordinatorResponseData response) {
-                        broker = response.coordinators().getFirst().nodeId();
-                    }
-                    next.run();
-                });
+        client.send(client.randomBroker(), ApiKeys.FIND_COORDINATOR, VERSION, request, received -> {
+            if (received instanceof FindCoordinatorResponseData response) {
+                broker = response.coordinators().getFirst().nodeId();
+            }
+            next.run();
+        });
     }
 }

@@ -119,20 +119,18 @@ final class ExactlyOnceProducer {
             later(() -> request.receiver().refresh(() -> send(request)));
             return;
         }
-        var _ = client.send(broker, request.key(), request.version(), request.body())
-                .whenComplete((received, failure) -> {
-                    Errors error = request.responseType().isInstance(received)
-                            ? Errors.forCode(request.errorCode()
-                                    .apply(request.responseType().cast(received)))
-                            : Errors.NETWORK_EXCEPTION;
-                    if (!ended) {
-                        onResult(
-                                request,
-                                error,
-                                () -> request.onSuccess()
-                                        .accept(request.responseType().cast(received)));
-                    }
-                });
+        client.send(broker, request.key(), request.version(), request.body(), received -> {
+            Errors error = request.responseType().isInstance(received)
+                    ? Errors.forCode(
+                            request.errorCode().apply(request.responseType().cast(received)))
+                    : Errors.NETWORK_EXCEPTION;
+            if (!ended) {
+                onResult(
+                        request,
+                        error,
+                        () -> request.onSuccess().accept(request.responseType().cast(received)));
+            }
+        });
     }
 
     private void onResult(Request<?> request, Errors error, Runnable onSuccess) {

@@ -104,8 +104,12 @@ public final class PartitionConsumer {
         DeletedRecords deleted = checker.deleted(partition);
         long highWatermark = checker.highWatermark(partition, leader);
         session.ifPresent(open -> open.prepare(leader.id(), request));
-        var _ = client.send(leader.id(), ApiKeys.FETCH, VERSION, request)
-                .whenComplete((response, failure) -> onResponse(leader, deleted, highWatermark, response));
+        client.send(
+                leader.id(),
+                ApiKeys.FETCH,
+                VERSION,
+                request,
+                response -> onResponse(leader, deleted, highWatermark, response));
     }
 
     private void fetchLater() {

@@ -93,16 +93,14 @@ public final class PartitionProducer {
         }
         InitProducerIdRequestData request =
                 new InitProducerIdRequestData().setTransactionalId(null).setTransactionTimeoutMs(TIMEOUT_MS);
-        var _ = client.send(client.randomBroker(), ApiKeys.INIT_PRODUCER_ID, 4, request)
-                .whenComplete((received, failure) -> {
-                    if (received instanceof InitProducerIdResponseData response
-                            && response.errorCode() == Errors.NONE.code()) {
-                        producerId = response.producerId();
-                        client.refreshLeaders(this::write);
-                    } else {
-                        client.process().after(200 * Timeline.MILLIS, this::start);
-                    }
-                });
+        client.send(client.randomBroker(), ApiKeys.INIT_PRODUCER_ID, 4, request, received -> {
+            if (received instanceof InitProducerIdResponseData response && response.errorCode() == Errors.NONE.code()) {
+                producerId = response.producerId();
+                client.refreshLeaders(this::write);
+            } else {
+                client.process().after(200 * Timeline.MILLIS, this::start);
+            }
+        });
     }
 
     /** Writes no new records. */
@@ -152,8 +150,7 @@ public final class PartitionProducer {
         if (leader < 0) {
             onResponse(batch, null);
         } else {
-            var _ = client.send(leader, ApiKeys.PRODUCE, VERSION, request)
-                    .whenComplete((response, failure) -> onResponse(batch, response));
+            client.send(leader, ApiKeys.PRODUCE, VERSION, request, response -> onResponse(batch, response));
         }
     }
 

@@ -59,8 +59,7 @@ public final class RecordDeleter {
                         .setOffset(offset));
         DeleteRecordsRequestData request =
                 new DeleteRecordsRequestData().setTopics(List.of(topic)).setTimeoutMs(TIMEOUT_MS);
-        var _ = client.send(leader, ApiKeys.DELETE_RECORDS, VERSION, request)
-                .whenComplete((response, failure) -> onResponse(response));
+        client.send(leader, ApiKeys.DELETE_RECORDS, VERSION, request, response -> onResponse(response));
     }
 
     private void onResponse(@Nullable ApiMessage received) {

@@ -45,17 +45,16 @@ final class ShareGroupClient {
                 .setMemberId(client.name())
                 .setMemberEpoch(memberEpoch)
                 .setSubscribedTopicNames(List.of(client.topic()));
-        var _ = client.send(coordinator.broker(), ApiKeys.SHARE_GROUP_HEARTBEAT, VERSION, request)
-                .whenComplete((received, _) -> {
-                    if (received instanceof ShareGroupHeartbeatResponseData response
-                            && response.errorCode() == Errors.NONE.code()) {
-                        memberEpoch = response.memberEpoch();
-                        describeOffsets();
-                    } else {
-                        memberEpoch = 0;
-                        client.process().after(INTERVAL_NANOS, this::start);
-                    }
-                });
+        client.send(coordinator.broker(), ApiKeys.SHARE_GROUP_HEARTBEAT, VERSION, request, received -> {
+            if (received instanceof ShareGroupHeartbeatResponseData response
+                    && response.errorCode() == Errors.NONE.code()) {
+                memberEpoch = response.memberEpoch();
+                describeOffsets();
+            } else {
+                memberEpoch = 0;
+                client.process().after(INTERVAL_NANOS, this::start);
+            }
+        });
     }
 
     private void describeOffsets() {
@@ -63,16 +62,14 @@ final class ShareGroupClient {
                 .setGroupId(ShareWorkload.GROUP)
                 .setTopics(null);
         var request = new DescribeShareGroupOffsetsRequestData().setGroups(List.of(group));
-        var _ = client.send(coordinator.broker(), ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, VERSION, request)
-                .whenComplete((received, _) -> {
-                    if (received instanceof DescribeShareGroupOffsetsResponseData response) {
-                        response.groups().getFirst().topics().stream()
-                                .flatMap(topic -> topic.partitions().stream())
-                                .filter(partition -> partition.errorCode() == Errors.NONE.code())
-                                .forEach(partition ->
-                                        startOffsets.put(partition.partitionIndex(), partition.startOffset()));
-                    }
-                    client.process().after(INTERVAL_NANOS, this::heartbeat);
-                });
+        client.send(coordinator.broker(), ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS, VERSION, request, received -> {
+            if (received instanceof DescribeShareGroupOffsetsResponseData response) {
+                response.groups().getFirst().topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .filter(partition -> partition.errorCode() == Errors.NONE.code())
+                        .forEach(partition -> startOffsets.put(partition.partitionIndex(), partition.startOffset()));
+            }
+            client.process().after(INTERVAL_NANOS, this::heartbeat);
+        });
     }
 }

@@ -201,9 +201,8 @@ final class ShareWorker {
         return request;
     }
 
-    /** Continues in an event of its own, where an exception fails the run. The response is null if the connection has ended. */
+    /** Continues in an event of its own. The response is null if the connection has ended. */
     private void exchange(ApiKeys key, ApiMessage request, Consumer<@Nullable ApiMessage> next) {
-        var _ = client.send(broker, key, VERSION, request)
-                .whenComplete((response, _) -> client.process().after(0, () -> next.accept(response)));
+        client.send(broker, key, VERSION, request, response -> client.process().after(0, () -> next.accept(response)));
     }
 }

@@ -14,6 +14,7 @@ import io.millrace.storage.PartitionLog;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
@@ -23,16 +24,22 @@ import org.slf4j.LoggerFactory;
 /**
  * Copies the end of a follower's log to an unknown log, before it is truncated below its high watermark. That happens if a leader has
  * gone on without this replica, and has given the offsets to other records. Neither side may be lost, so an operator decides.
+ * Also copies an outdated compacted log before it is fetched again, unless two other replicas are complete.
  */
-record ConflictingRecords(LogStore logs, UnknownLogs unknown, MetadataLog metadata) implements RecordKeeper {
+record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, MetadataLog metadata)
+        implements RecordKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(ConflictingRecords.class);
 
     @Override
-    public CompletableFuture<Void> keep(PartitionLog log, long offset) {
+    public CompletableFuture<Void> keep(PartitionLog log, long offset, Reason reason) {
         TopicIdPartition id = log.partition();
         long from = Math.max(offset, log.localStartOffset());
         long end = log.end().offset();
-        if (from >= end || ElectionSettings.of(metadata.image(), id.topic()).uncleanElections()) {
+        boolean isConflict = reason == Reason.CONFLICT;
+        boolean mayDelete = isConflict
+                ? ElectionSettings.of(metadata.image(), id.topic()).uncleanElections()
+                : hasTwoOtherCopies(id);
+        if (from >= end || mayDelete) {
             return CompletableFuture.completedFuture(null);
         }
         // The id follows from the records, so that a repetition continues the same copy.
@@ -42,14 +49,25 @@ record ConflictingRecords(LogStore logs, UnknownLogs unknown, MetadataLog metada
         return unknown.create(new TopicIdPartition(copyId, 0, id.topic()))
                 .thenCompose(copy -> copy(id, Math.max(from, copy.end().offset()), end, copy))
                 .whenComplete((_, failure) -> LOG.warn(
-                        "{}: the leader lacks the committed records of this replica at offsets {} to {}. {}",
+                        "{}: {} the committed records of this replica at offsets {} to {}. {}",
                         id.topicPartition(),
+                        isConflict ? "the leader lacks" : "fewer than two other replicas can replace",
                         from,
                         end - 1,
                         failure == null
                                 ? "They are kept aside. To read them, run: millrace topic adopt " + copyId
                                         + " --as NAME"
                                 : "The replica stays out of sync until they can be copied aside: " + failure));
+    }
+
+    private boolean hasTwoOtherCopies(TopicIdPartition id) {
+        return metadata.image().topic(id.topicId()).stream()
+                        .map(topic -> topic.partitions().get(id.partition()))
+                        .flatMap(partition ->
+                                Stream.concat(partition.inSync().stream(), partition.recovery().eligible().stream()))
+                        .filter(replica -> replica != brokerId)
+                        .count()
+                >= 2;
     }
 
     private CompletableFuture<Void> copy(TopicIdPartition source, long from, long end, PartitionLog copy) {

@@ -283,27 +283,6 @@ public final class Replicas implements MetadataLog.ImageListener {
         return CompletableFuture.allOf(strays.stream().map(logs::delete).toArray(CompletableFuture[]::new));
     }
 
-    /** Stored logs of compacted partitions whose committed records two other brokers have, and that are not in sync here. */
-    public Set<TopicIdPartition> replaceableCompactedLogs(ClusterImage image) {
-        return logs.stored().stream()
-                .filter(log -> image.has(log) && image.topic(log.topic()).isPresent())
-                .filter(log -> isReplaceable(
-                        image.topic(log.topicId()).orElseThrow().partitions().get(log.partition())))
-                .filter(log -> settingsSource
-                        .log(image, log)
-                        .filter(config -> config.cleanup().compacts())
-                        .isPresent())
-                .collect(Collectors.toSet());
-    }
-
-    private boolean isReplaceable(PartitionImage partition) {
-        return !partition.inSync().contains(brokerId)
-                && Stream.concat(partition.inSync().stream(), partition.recovery().eligible().stream())
-                                .filter(id -> id != brokerId)
-                                .count()
-                        >= 2;
-    }
-
     /** Partitions that have files on this broker, although the image proves that they were deleted or moved to other brokers. */
     public Set<TopicIdPartition> strays(ClusterImage image) {
         return logs.stored().stream()

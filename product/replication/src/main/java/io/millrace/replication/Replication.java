@@ -86,7 +86,8 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
                 environment,
                 config,
                 throttle,
-                new ConflictingRecords(replicas.logs(), replicas.unknownLogs(), environment.metadata()),
+                new ConflictingRecords(
+                        replicas.brokerId(), replicas.logs(), replicas.unknownLogs(), environment.metadata()),
                 () -> new ReplicaState().setReplicaId(replicas.brokerId()).setReplicaEpoch(brokerEpoch()));
     }
 

@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.validation.TestBatches;
 import io.millrace.storage.AppendOutcome;
+import io.millrace.storage.LocalSegment;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
@@ -39,6 +40,8 @@ public final class ModelLog extends TestPartitionLog {
     private int truncations;
     private int run;
     private @Nullable LogListener listener;
+
+    private LogConfig config = LogConfig.DEFAULTS;
 
     public ModelLog(TopicIdPartition partition, VirtualTime time, LongSupplier flushMs) {
         this.partition = partition;
@@ -119,7 +122,8 @@ public final class ModelLog extends TestPartitionLog {
         }
         long base =
                 RecordBatchFormat.baseOffset(append.batches(), append.batches().position());
-        if (append.origin() == Origin.REPLICATION && base != endOffset()) {
+        if (append.origin() == Origin.REPLICATION
+                && (config.cleanup().compacts() ? base < endOffset() : base != endOffset())) {
             throw new AssertionError(
                     "a batch at offset " + base + " was appended to a log that ends at " + endOffset());
         }
@@ -193,12 +197,18 @@ public final class ModelLog extends TestPartitionLog {
 
     @Override
     public LogConfig config() {
-        return LogConfig.DEFAULTS;
+        return config;
     }
 
     @Override
-    public void reconfigure(LogConfig config) {
-        throw new UnsupportedOperationException();
+    public void reconfigure(LogConfig changed) {
+        config = changed;
+    }
+
+    /** All records count as written at time 0. */
+    @Override
+    public List<LocalSegment> segmentsFrom(long offset) {
+        return List.of(new LocalSegment(offset, endOffset(), 1, 0, false));
     }
 
     @Override

@@ -131,7 +131,6 @@ final class LocalLogDirs implements LogDirStatus {
             repeatLostUndeletions();
         }
         replicas.unknownLogs().setAside(metadata.image());
-        setAsideCompactedLogs();
         setAsideStrays();
         recordDirectories(isMember);
     }
@@ -162,28 +161,13 @@ final class LocalLogDirs implements LogDirStatus {
         if (!RejoinedFile.exists(config.metadataDirectory()) && ids.returning().isEmpty()) {
             return;
         }
-        Set<TopicIdPartition> strays = replicas.strays(metadata.image());
-        putAside(
-                strays,
-                "This broker or one of its data directories has returned with logs that the cluster does not assign to it");
+        putAside(replicas.strays(metadata.image()));
         if (failed.isEmpty()) {
             RejoinedFile.delete(config.metadataDirectory());
         }
     }
 
-    /**
-     * Lets a broker that has joined again fetch its compacted logs anew. The others may have removed tombstones and transaction markers that
-     * it lacks, so it would keep deleted keys.
-     */
-    private void setAsideCompactedLogs() throws IOException {
-        if (RejoinedFile.exists(config.metadataDirectory())) {
-            putAside(
-                    replicas.replaceableCompactedLogs(metadata.image()),
-                    "This broker fetches its compacted logs again, because they may have keys that were deleted since");
-        }
-    }
-
-    private void putAside(Set<TopicIdPartition> unused, String reason) throws IOException {
+    private void putAside(Set<TopicIdPartition> unused) throws IOException {
         try {
             CompletableFuture.allOf(unused.stream().map(logs::putAside).toArray(CompletableFuture[]::new))
                     .get(SET_ASIDE_MINUTES_MAX, TimeUnit.MINUTES);
@@ -195,9 +179,9 @@ final class LocalLogDirs implements LogDirStatus {
         }
         if (!unused.isEmpty()) {
             LOG.warn(
-                    "{}: {}. They have been moved to the directory 'returned' of their data directories."
+                    "This broker or one of its data directories has returned with logs that the cluster does not assign to it: {}."
+                            + " They have been moved to the directory 'returned' of their data directories."
                             + " Delete them there when they are no longer needed",
-                    reason,
                     unused);
         }
     }

@@ -54,7 +54,8 @@ public record LogConfig(
     public LogConfig keepingTombstones() {
         Compaction old = cleanup.compaction();
         return with(
-                cleanup.with(new Compaction(old.minLagMs(), old.maxLagMs(), old.minDirtyRatio(), Long.MAX_VALUE)),
+                cleanup.with(new Compaction(
+                        old.minLagMs(), old.maxLagMs(), old.minDirtyRatio(), old.deleteRetentionMs(), true)),
                 tiering);
     }
 
@@ -92,9 +93,15 @@ public record LogConfig(
      * @param maxLagMs max.compaction.lag.ms: with an older record, the log is compacted whatever its dirty ratio
      * @param minDirtyRatio min.cleanable.dirty.ratio: share of the log above which it is compacted
      * @param deleteRetentionMs delete.retention.ms: how long tombstones are kept after the first compaction
+     * @param keepsTombstones whether delete.retention.ms does not start for now
      */
-    public record Compaction(long minLagMs, long maxLagMs, double minDirtyRatio, long deleteRetentionMs) {
+    public record Compaction(
+            long minLagMs, long maxLagMs, double minDirtyRatio, long deleteRetentionMs, boolean keepsTombstones) {
         public static final Compaction DEFAULTS = new Compaction(0, Long.MAX_VALUE, 0.5, 86_400_000);
+
+        public Compaction(long minLagMs, long maxLagMs, double minDirtyRatio, long deleteRetentionMs) {
+            this(minLagMs, maxLagMs, minDirtyRatio, deleteRetentionMs, false);
+        }
     }
 
     /** Kafka's defaults, at {@code durability=disk}. */

@@ -15,6 +15,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
@@ -36,6 +38,7 @@ final class FollowerPartition {
     private final int leaderEpoch;
     private final Fetcher fetcher;
     private final RecordKeeper keeper;
+    private final LongSupplier nowMs;
     private final CopyBacklog backlog = new CopyBacklog();
     /** Offset that the last request named. */
     private volatile long fetchOffset = NOT_FETCHED;
@@ -91,11 +94,12 @@ final class FollowerPartition {
         void retryLater(FollowerPartition partition, int earlierFailures);
     }
 
-    FollowerPartition(Partition partition, int leaderEpoch, Fetcher fetcher, RecordKeeper keeper) {
+    FollowerPartition(Partition partition, int leaderEpoch, Fetcher fetcher, RecordKeeper keeper, LongSupplier nowMs) {
         this.partition = partition;
         this.leaderEpoch = leaderEpoch;
         this.fetcher = fetcher;
         this.keeper = keeper;
+        this.nowMs = nowMs;
     }
 
     ReplicaId id() {
@@ -174,14 +178,14 @@ final class FollowerPartition {
                         "{}: truncating to offset {}, where the log diverges from its leader's",
                         partition.id(),
                         offset);
-                truncate(response, offset, ownLog -> ownLog.truncate(offset));
+                truncate(() -> keepCommitted(response, offset), ownLog -> ownLog.truncate(offset));
             }
             case FollowerAction.Restart(long offset) -> {
                 LOG.info(
                         "{}: deleting all records, since the leader has none of them any more; continuing at offset {}",
                         partition.id(),
                         offset);
-                truncate(response, offset, ownLog -> ownLog.restart(offset));
+                truncate(() -> keepCommitted(response, offset), ownLog -> ownLog.restart(offset));
             }
             case FollowerAction.Retry(Errors cause) -> retryLater(cause.name());
         }
@@ -205,6 +209,13 @@ final class FollowerPartition {
                 return;
             }
         }
+        PartitionLog log = log();
+        if (fetchOffset == log.logStartOffset()) {
+            partition.confirmation().markContinuous(log);
+        } else if (isOutdated(log, batches, response.highWatermark())) {
+            fetchFromStart(log);
+            return;
+        }
         failures.setPlain(0);
         if (fetcher.waitsForSpace(this, batches)) {
             batches = EMPTY;
@@ -225,6 +236,23 @@ final class FollowerPartition {
             partition.followHighWatermark(leaderEpoch, response.highWatermark());
         }
         advanceLogStart(response.logStartOffset());
+    }
+
+    private boolean isOutdated(PartitionLog log, ByteBuffer batches, long highWatermark) {
+        return log.config().cleanup().compacts()
+                && !partition.confirmation().isContinuous(log)
+                && OutdatedLog.skipsCommitted(batches, fetchOffset, highWatermark)
+                && OutdatedLog.hasOldEnd(log, nowMs.getAsLong());
+    }
+
+    private void fetchFromStart(PartitionLog log) {
+        long start = log.logStartOffset();
+        LOG.warn(
+                "{}: fetching the whole log again, because the leader may have removed tombstones or transaction markers"
+                        + " behind its end at offset {}",
+                partition.id(),
+                fetchOffset);
+        truncate(() -> keeper.keep(log, start, RecordKeeper.Reason.OUTDATED), ownLog -> ownLog.restart(start));
     }
 
     /** Base offset and leader epoch lie outside the checksum. Only the leader can tell whether unusual values are damage. */
@@ -342,14 +370,16 @@ final class FollowerPartition {
         // A compacted leader can lack a whole epoch. The epoch before it then covers its offsets, and nothing is lost.
         long leaderEnd = Math.max(offset, response.divergingEpoch().endOffset());
         return leaderEnd < partition.highWatermark().offset()
-                ? keeper.keep(log(), offset)
+                ? keeper.keep(log(), offset, RecordKeeper.Reason.CONFLICT)
                 : CompletableFuture.completedFuture(null);
     }
 
     private void truncate(
-            PartitionData response, long offset, Function<PartitionLog, CompletableFuture<LogPosition>> truncation) {
+            Supplier<CompletableFuture<Void>> keepRecords,
+            Function<PartitionLog, CompletableFuture<LogPosition>> truncation) {
         fetcher.pause(this);
-        var _ = keepCommitted(response, offset)
+        var _ = keepRecords
+                .get()
                 .thenCompose(_ -> partition.truncate(leaderEpoch, truncation))
                 .whenComplete((_, failure) -> {
                     if (failure == null) {

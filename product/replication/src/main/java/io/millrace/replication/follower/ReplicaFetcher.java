@@ -90,7 +90,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
 
     /** Fetches this partition as soon as its log is open. */
     void follow(Partition partition, int leaderEpoch) {
-        FollowerPartition follower = new FollowerPartition(partition, leaderEpoch, this, keeper);
+        FollowerPartition follower = new FollowerPartition(partition, leaderEpoch, this, keeper, environment.nowMs());
         synchronized (this) {
             partitions.put(follower.id(), follower);
             session.remove(follower.id());

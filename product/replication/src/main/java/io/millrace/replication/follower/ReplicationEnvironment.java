@@ -10,7 +10,17 @@ import java.util.function.LongSupplier;
  *
  * @param scheduler runs delayed tasks, which are short and never block
  * @param nanoTime as {@link System#nanoTime()}
+ * @param nowMs as {@link System#currentTimeMillis()}
  * @param metadata receives the changes of in-sync sets
  */
 public record ReplicationEnvironment(
-        LeaderEndpoints leaders, ScheduledExecutorService scheduler, LongSupplier nanoTime, MetadataLog metadata) {}
+        LeaderEndpoints leaders,
+        ScheduledExecutorService scheduler,
+        LongSupplier nanoTime,
+        LongSupplier nowMs,
+        MetadataLog metadata) {
+    public ReplicationEnvironment(
+            LeaderEndpoints leaders, ScheduledExecutorService scheduler, LongSupplier nanoTime, MetadataLog metadata) {
+        this(leaders, scheduler, nanoTime, System::currentTimeMillis, metadata);
+    }
+}

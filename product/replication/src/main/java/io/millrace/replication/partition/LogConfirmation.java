@@ -41,6 +41,8 @@ public final class LogConfirmation {
 
     /** End of the committed records that a follower has had and this log has not. */
     private volatile long promisedEnd = -1;
+    /** The log's lost end at the last {@link #markContinuous}. */
+    private volatile long continuousLostEnd = Long.MIN_VALUE;
 
     private volatile @Nullable Round round;
     private volatile @Nullable Runnable onComparison;
@@ -79,6 +81,16 @@ public final class LogConfirmation {
     /** Marks the log as one that may have been found on disk. To be called before the partition is used. */
     public void require() {
         confirmed = false;
+    }
+
+    /** Records that the log is in sync, or is copied from its start. From now on the other replicas keep the tombstones that it lacks. */
+    public void markContinuous(PartitionLog log) {
+        continuousLostEnd = log.lostEndOffset();
+    }
+
+    /** Whether {@link #markContinuous} was called in this run of the broker, and the log has not lost its end since. */
+    public boolean isContinuous(PartitionLog log) {
+        return log.lostEndOffset() <= continuousLostEnd;
     }
 
     /** Sets the task that drives a comparison. It is run when one starts, and must not block. */
@@ -255,6 +267,7 @@ public final class LogConfirmation {
         if (log != null && joinsInSync(next)) {
             confirmed = true;
             promisedEnd = -1;
+            markContinuous(log);
             forgetLostEnd(log);
         }
         confirmed |= next.image().replicas().size() == 1;

@@ -11,7 +11,11 @@ import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.TestBatches;
+import io.millrace.storage.LogAppend;
+import io.millrace.storage.LogConfig;
+import io.millrace.storage.Tiering;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +25,7 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,11 +41,11 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
             new SingleLogStore(log),
             new LeaderAndEpoch(2, new PartitionImage(List.of(1, 2), List.of(1, 2), 1, 5, 0)),
             TopicSettings.DEFAULTS);
-    private final FollowerPartition follower = new FollowerPartition(
-            partition,
-            5,
-            this,
-            (_, _) -> CompletableFuture.failedFuture(new AssertionError("no committed record is truncated")));
+    private long nowMs;
+    private CompletableFuture<Void> kept =
+            CompletableFuture.failedFuture(new AssertionError("no committed record is truncated"));
+    private final FollowerPartition follower =
+            new FollowerPartition(partition, 5, this, (_, _, _) -> kept, () -> nowMs);
     private final List<String> calls = new ArrayList<>();
     private boolean isFull;
 
@@ -126,6 +131,59 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
         assertThat(log.end().offset()).isEqualTo(5);
         respond(records(69, 2));
         assertThat(calls).endsWith("pause", "check 5", "fetch");
+    }
+
+    @Test
+    void fetchesAnOutdatedLogAgainOnceAfterItsRecordsAreKept() {
+        findCompactedLog(Duration.ofDays(1));
+        respond(records(5, 2).setHighWatermark(7));
+        assertThat(log.end().offset()).isEqualTo(3);
+        assertThat(calls).endsWith("pause", "retryLater");
+
+        kept = CompletableFuture.completedFuture(null);
+        respond(records(5, 2).setHighWatermark(7));
+        assertThat(log.end().offset()).isZero();
+
+        respond(records(1, 2).setHighWatermark(7));
+        respond(records(5, 2).setHighWatermark(7));
+        assertThat(log.end().offset()).isEqualTo(7);
+    }
+
+    @Test
+    void continuesARecentLogAcrossAGap() {
+        findCompactedLog(Duration.ofHours(11));
+        respond(records(5, 2).setHighWatermark(7));
+        assertThat(log.end().offset()).isEqualTo(7);
+    }
+
+    @Test
+    void continuesAnOldLogWithoutAGapBelowTheHighWatermark() {
+        findCompactedLog(Duration.ofDays(1));
+        respond(records(3, 2).setHighWatermark(5));
+        respond(records(8, 2).setHighWatermark(5));
+        assertThat(log.end().offset()).isEqualTo(10);
+    }
+
+    /** Gives the log three records that this follower has not fetched. */
+    private void findCompactedLog(Duration age) {
+        log.reconfigure(new LogConfig(
+                LogConfig.Durability.DISK,
+                LogConfig.Cleanup.COMPACT,
+                1 << 20,
+                60_000,
+                0,
+                1 << 20,
+                4096,
+                -1,
+                -1,
+                0,
+                1 << 20,
+                TimestampType.CREATE_TIME,
+                Tiering.OFF));
+        log.append(new LogAppend(
+                ((MemoryRecords) records(0, 3).records()).buffer(), 5, LogAppend.Origin.REPLICATION, _ -> {}));
+        time.run(10);
+        nowMs = age.toMillis();
     }
 
     private void respond(PartitionData response) {

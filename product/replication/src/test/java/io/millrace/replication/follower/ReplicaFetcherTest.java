@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** Broker 2 follows broker 1, which has no new records. */
 class ReplicaFetcherTest {
     private static final RecordKeeper KEEPER =
-            (_, _) -> CompletableFuture.failedFuture(new AssertionError("no committed record is truncated"));
+            (_, _, _) -> CompletableFuture.failedFuture(new AssertionError("no committed record is truncated"));
     private static final TopicIdPartition ID = new TopicIdPartition(new Uuid(1, 1), 0, "t");
     private static final long FLUSH_MS = 35;
 

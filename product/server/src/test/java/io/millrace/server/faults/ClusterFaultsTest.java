@@ -162,7 +162,13 @@ class ClusterFaultsTest {
     @Test
     void olderCopyBringsNoDeletedKeyBack() throws Exception {
         DiskState beforeDeletion = deleteKeyAndItsTombstone();
-        DiskState.of(root).with("0/", beforeDeletion).without("0/meta/").writeTo(root);
+        DiskState now = DiskState.of(root);
+        assertFetchedAgain(now.with("0/", beforeDeletion).without("0/meta/"));
+        assertFetchedAgain(now.with("0/topics/state-0/", beforeDeletion));
+    }
+
+    private static void assertFetchedAgain(DiskState state) throws Exception {
+        state.writeTo(root);
         assertThat(hasDeletedKey("0/topics")).isTrue();
         try (Cluster cluster = new Cluster()) {
             cluster.start(1);
@@ -181,7 +187,6 @@ class ClusterFaultsTest {
             cluster.assertHealed();
         }
         assertThat(hasDeletedKey("0/topics")).isFalse();
-        assertThat(hasDeletedKey("0/returned")).isTrue();
     }
 
     /** Returns the files from before the deletion. */

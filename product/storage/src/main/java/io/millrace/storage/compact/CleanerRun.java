@@ -156,11 +156,14 @@ final class CleanerRun {
         Map<Long, LastRecord> last = lastRecords.join();
         Map<Long, LastRecord> lastCommitted = new HashMap<>(snapshot.lastRecords());
         lastCommitted.keySet().removeIf(producerId -> !range.mayBeTruncated(last.get(producerId)));
+        long retentionMs = range.config().keepsTombstones()
+                ? Long.MAX_VALUE
+                : range.config().deleteRetentionMs();
         return new BatchRewriter(new RecordRetention(
                 keys,
                 transactions,
                 List.of(last, lastCommitted),
-                new RecordRetention.Times(volume.nowMs(), range.config().deleteRetentionMs(), range.committedEnd())));
+                new RecordRetention.Times(volume.nowMs(), retentionMs, range.committedEnd())));
     }
 
     /** Groups the segments before an offset, so that compaction does not leave many small ones. */

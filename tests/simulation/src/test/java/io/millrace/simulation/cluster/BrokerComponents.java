@@ -117,6 +117,7 @@ public final class BrokerComponents {
                         new SimulatedLeaderEndpoints(cluster, host.id(), process),
                         timer,
                         process.clock()::nanoTime,
+                        process.clock()::nowMs,
                         metadata),
                 new ReplicationConfig(2_000, 1, new FetchLimits(300, 1, 8_192, 32_768), 100, false, 30_000));
         tiered = cluster.bucket()

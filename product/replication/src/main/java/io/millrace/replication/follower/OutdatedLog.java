@@ -1,0 +1,48 @@
+package io.millrace.replication.follower;
+
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.PartitionLog;
+import java.nio.ByteBuffer;
+import org.apache.kafka.common.KafkaException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects a compacted log that may have missed tombstones or transaction markers: the leader has removed records behind its end, and that
+ * end is so old that they may have expired. Continuing such a log would keep deleted keys, or end transactions with the wrong marker.
+ */
+final class OutdatedLog {
+    private static final Logger LOG = LoggerFactory.getLogger(OutdatedLog.class);
+
+    private OutdatedLog() {}
+
+    /** Whether fetched batches leave out committed offsets. Above the high watermark, in-sync replicas get the gaps of imported batches. */
+    static boolean skipsCommitted(ByteBuffer batches, long fetchOffset, long highWatermark) {
+        long next = fetchOffset;
+        for (int at = batches.position();
+                at < batches.limit() && next < highWatermark;
+                at += RecordBatchFormat.sizeInBytes(batches, at)) {
+            long end = RecordBatchFormat.lastOffset(batches, at) + 1;
+            if (RecordBatchFormat.recordCount(batches, at) < end - next) {
+                return true;
+            }
+            next = end;
+        }
+        return false;
+    }
+
+    /** Whether a tombstone behind the log's end may have expired. Half of the retention is a margin for the clocks of producers. */
+    static boolean hasOldEnd(PartitionLog log, long nowMs) {
+        long marginMs = log.config().cleanup().compaction().deleteRetentionMs() / 2;
+        try {
+            return log.segmentsFrom(log.end().offset() - 1).stream()
+                    .noneMatch(last -> Math.abs(nowMs - last.latestMs()) < marginMs);
+        } catch (KafkaException e) {
+            LOG.warn(
+                    "{}: cannot read the time of the last record, so it counts as old: {}",
+                    log.partition(),
+                    e.toString());
+            return true;
+        }
+    }
+}

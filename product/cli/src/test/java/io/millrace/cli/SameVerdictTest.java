@@ -35,7 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Holds the console and the commands against each other, on two brokers. */
+/** Holds the console and the commands against each other. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class SameVerdictTest {
@@ -64,10 +64,8 @@ class SameVerdictTest {
                         .get();
             }
             var partition = new TopicPartition("t", 0);
-            admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(1)))
-                    .all()
-                    .get();
-            commands.run("consume t --group g -n 1");
+
+            commands.run("consume t --group g -n 2");
             admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(3)))
                     .all()
                     .get();

@@ -3,14 +3,12 @@ package io.millrace.broker.lag;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
-import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads the groups that this broker coordinates. The methods wait for the coordinator. */
@@ -39,17 +37,5 @@ public record CoordinatedGroups(GroupCoordinator coordinator, GroupPositionReade
         return Await.response(coordinator.sharePartitions(groupId)).topics().stream()
                 .flatMap(topic -> topic.partitions().stream().map(index -> new TopicPartition(topic.name(), index)))
                 .toList();
-    }
-
-    /** The committed offsets in a response. */
-    public static Map<TopicPartition, Long> offsets(OffsetFetchResponseGroup group) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        group.topics()
-                .forEach(topic -> topic.partitions().stream()
-                        .filter(partition -> partition.committedOffset() >= 0)
-                        .forEach(partition -> offsets.put(
-                                new TopicPartition(topic.name(), partition.partitionIndex()),
-                                partition.committedOffset())));
-        return offsets;
     }
 }

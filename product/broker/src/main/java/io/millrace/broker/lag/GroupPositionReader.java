@@ -92,8 +92,13 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator) {
                 .groups()) {
             if (group.errorCode() == Errors.NONE.code()) {
                 Map<TopicPartition, GroupPosition> committed = new HashMap<>();
-                CoordinatedGroups.offsets(group)
-                        .forEach((partition, offset) -> committed.put(partition, GroupPosition.committed(offset)));
+                for (var topic : group.topics()) {
+                    topic.partitions().stream()
+                            .filter(each -> each.committedOffset() >= 0)
+                            .forEach(each -> committed.put(
+                                    new TopicPartition(topic.name(), each.partitionIndex()),
+                                    GroupPosition.committed(each.committedOffset())));
+                }
                 positions.put(group.groupId(), committed);
             }
         }

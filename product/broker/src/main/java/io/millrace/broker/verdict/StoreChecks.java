@@ -2,21 +2,30 @@ package io.millrace.broker.verdict;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.tiering.StoreFinding;
 import io.millrace.broker.tiering.StoreRow;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 
 /** Checks the object store of the brokers, and their uploads, reads and restore points. */
 record StoreChecks(Diagnosis diagnosis, CheckedReports reports) {
     /** A broker waits two seconds for its check in each round. All rounds outlast three attempts to connect. */
     private static final int ROUNDS_MAX = 12;
+
+    /** A restore point may take its time, and one of them may fail. */
+    private static final int OVERDUE_INTERVALS = 3;
+
+    private static final long OVERDUE_MS_MIN = TimeUnit.MINUTES.toMillis(2);
+    private static final String DISKS_FILL = "Records stay on the brokers' disks until they are uploaded.";
 
     /** Reports nothing for a cluster without tiered storage. */
     String run() {
@@ -34,9 +43,7 @@ record StoreChecks(Diagnosis diagnosis, CheckedReports reports) {
                         .filter(row -> row.checking() && reports.facts().startsTests())
                         .map(StoreRow::broker),
                 "Check the server, and the network between it and the brokers.");
-        StoreFinding.of(rows)
-                .forEach(finding -> diagnosis.add(
-                        finding.isError() ? Level.ERROR : Level.WARNING, finding.text() + '.', finding.action()));
+        problems(diagnosis, rows);
         return summary(rows);
     }
 
@@ -71,5 +78,86 @@ record StoreChecks(Diagnosis diagnosis, CheckedReports reports) {
 
     private static long sum(List<StoreRow> rows, ToLongFunction<StoreRow> value) {
         return rows.stream().mapToLong(value).sum();
+    }
+
+    static void problems(Diagnosis diagnosis, List<StoreRow> rows) {
+        Map<String, String> urls = brokersBy(rows, row -> row.url().isEmpty() ? "none" : row.url());
+        if (urls.size() > 1) {
+            List<String> parts = new ArrayList<>();
+            urls.forEach((url, brokers) -> parts.add(url + " on " + brokers));
+            diagnosis.error(
+                    "The brokers have different values of remote.storage.url: " + String.join("; ", parts) + '.',
+                    "Start all brokers with the same value.");
+        }
+        add(
+                diagnosis,
+                brokersBy(rows, StoreRow::problem),
+                Level.ERROR,
+                "The object store does not work for ",
+                DISKS_FILL);
+        add(
+                diagnosis,
+                brokersBy(rows, StoreRow::lostObjects),
+                Level.ERROR,
+                "Objects are missing or damaged, according to ",
+                "'millrace cluster verify --no-download' names all of them, and the next step.");
+        add(
+                diagnosis,
+                brokersBy(rows, StoreRow::unknownHistory),
+                Level.ERROR,
+                "The object store has an unknown history, according to ",
+                "Restore or discard it. Until then, new records are in no restore point.");
+        // The errors of a broker whose check has failed have the same cause.
+        List<StoreRow> working =
+                rows.stream().filter(row -> row.problem().isEmpty()).toList();
+        add(
+                diagnosis,
+                brokersBy(working, StoreRow::uploadError),
+                Level.WARNING,
+                "Uploads or deletions fail on ",
+                DISKS_FILL);
+        add(
+                diagnosis,
+                brokersBy(working, StoreRow::readError),
+                Level.WARNING,
+                "A read of remote records has failed in the last hour on ",
+                "Consumers of these records wait until the read succeeds.");
+        add(
+                diagnosis,
+                brokersBy(working, row -> row.unknownHistory().isEmpty() ? row.restorePointError() : ""),
+                Level.WARNING,
+                "The last restore point has failed or is incomplete on ",
+                "A restore would lack newer records.");
+        rows.stream()
+                .filter(StoreChecks::isRestorePointOverdue)
+                .findFirst()
+                .ifPresent(row -> diagnosis.warning(
+                        "The latest restore point is " + TimeUnit.MILLISECONDS.toMinutes(row.restorePointAgeMs())
+                                + " min old.",
+                        "A restore would lack newer records. The brokers' logs name the cause."));
+    }
+
+    private static boolean isRestorePointOverdue(StoreRow row) {
+        return row.restorePointIntervalMs() > 0
+                && row.restorePointAgeMs() > OVERDUE_MS_MIN
+                && row.restorePointAgeMs() / OVERDUE_INTERVALS > row.restorePointIntervalMs();
+    }
+
+    private static void add(Diagnosis diagnosis, Map<String, String> causes, Level level, String start, String action) {
+        causes.forEach((cause, brokers) ->
+                diagnosis.add(level, start + brokers + ". " + cause.replaceFirst("\\.$", "") + '.', action));
+    }
+
+    /** Names the brokers with each text that is not empty. */
+    private static Map<String, String> brokersBy(List<StoreRow> rows, Function<StoreRow, String> text) {
+        Map<String, String> brokers = new LinkedHashMap<>();
+        for (StoreRow row : rows) {
+            brokers.merge(
+                    text.apply(row),
+                    "broker " + row.broker(),
+                    (earlier, _) -> earlier.replace("broker ", "brokers ") + ", " + row.broker());
+        }
+        brokers.remove("");
+        return brokers;
     }
 }

@@ -24,10 +24,8 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
@@ -110,7 +108,9 @@ final class GroupResetCommand extends AdminCommand {
             throw new CliException(
                     ExitCode.NOT_FOUND, "Group '" + group + "' has not read any topic. Name one with --topic.");
         }
-        return offsets(admin, partitions, start);
+        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+        offsets.putAll(new LogOffsets(admin, partitions).at(start));
+        return offsets;
     }
 
     private Map<TopicPartition, Long> withinLogs(Admin admin, Map<TopicPartition, Long> wanted) {
@@ -163,18 +163,6 @@ final class GroupResetCommand extends AdminCommand {
                 .flatMap(topic -> IntStream.range(0, topic.partitions().size())
                         .mapToObj(index -> new TopicPartition(topic.name(), index)))
                 .toList();
-    }
-
-    private static Map<TopicPartition, Long> offsets(
-            Admin admin, Collection<TopicPartition> partitions, StartPoint start) {
-        var logs = new LogOffsets(admin, partitions);
-        Map<TopicPartition, Range> ranges = logs.ranges();
-        Map<TopicPartition, Long> atTime = start instanceof StartPoint.Time(long timestampMs)
-                ? logs.list(OffsetSpec.forTimestamp(timestampMs), IsolationLevel.READ_UNCOMMITTED)
-                : Map.of();
-        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
-        ranges.forEach((id, log) -> offsets.put(id, start.offsetIn(log, atTime.getOrDefault(id, -1L))));
-        return offsets;
     }
 
     private void reset(Admin admin, boolean isShareGroup, Map<TopicPartition, Long> offsets) {

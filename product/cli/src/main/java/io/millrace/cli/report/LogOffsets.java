@@ -3,6 +3,7 @@ package io.millrace.cli.report;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.broker.lag.StartPoint;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -16,11 +17,23 @@ import org.apache.kafka.common.TopicPartition;
 /** Lists offsets of some partitions. */
 public record LogOffsets(Admin admin, Collection<TopicPartition> partitions) {
     public Map<TopicPartition, Range> ranges() {
-        Map<TopicPartition, Long> starts = list(OffsetSpec.earliest(), IsolationLevel.READ_UNCOMMITTED);
+        Map<TopicPartition, Long> starts = list(OffsetSpec.earliest());
         Map<TopicPartition, Range> ranges = new HashMap<>();
-        list(OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED)
-                .forEach((id, end) -> ranges.put(id, new Range(starts.getOrDefault(id, 0L), end)));
+        list(OffsetSpec.latest()).forEach((id, end) -> ranges.put(id, new Range(starts.getOrDefault(id, 0L), end)));
         return ranges;
+    }
+
+    public Map<TopicPartition, Long> at(StartPoint point) {
+        Map<TopicPartition, Range> ranges = ranges();
+        Map<TopicPartition, Long> atTime =
+                point instanceof StartPoint.Time(long ms) ? list(OffsetSpec.forTimestamp(ms)) : Map.of();
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        ranges.forEach((id, log) -> offsets.put(id, point.offsetIn(log, atTime.getOrDefault(id, -1L))));
+        return offsets;
+    }
+
+    public Map<TopicPartition, Long> list(OffsetSpec spec) {
+        return list(spec, IsolationLevel.READ_UNCOMMITTED);
     }
 
     public Map<TopicPartition, Long> list(OffsetSpec spec, IsolationLevel isolation) {

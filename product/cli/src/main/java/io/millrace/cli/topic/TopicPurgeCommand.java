@@ -4,15 +4,13 @@ import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.report.LogOffsets;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -57,8 +55,10 @@ final class TopicPurgeCommand extends AdminCommand {
         List<TopicPartition> partitions = description.partitions().stream()
                 .map(partition -> new TopicPartition(topic, partition.partition()))
                 .toList();
-        Map<TopicPartition, Long> starts = offsets(admin, partitions, OffsetSpec.earliest());
-        Map<TopicPartition, Long> firstKept = firstKept(admin, partitions);
+        var logs = new LogOffsets(admin, partitions);
+        Map<TopicPartition, Long> starts = logs.list(OffsetSpec.earliest());
+        Map<TopicPartition, Long> firstKept =
+                logs.at(before == null ? new StartPoint.End() : new StartPoint.Time(timestamp(before)));
         await(admin.deleteRecords(firstKept.entrySet().stream()
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, kept -> RecordsToDelete.beforeOffset(kept.getValue()))))
@@ -74,19 +74,6 @@ final class TopicPurgeCommand extends AdminCommand {
                 deleted);
     }
 
-    private Map<TopicPartition, Long> firstKept(Admin admin, List<TopicPartition> partitions) {
-        Map<TopicPartition, Long> kept = offsets(admin, partitions, OffsetSpec.latest());
-        if (before != null) {
-            offsets(admin, partitions, OffsetSpec.forTimestamp(timestamp(before)))
-                    .forEach((partition, offset) -> {
-                        if (offset >= 0) { // -1: all records are older
-                            kept.put(partition, offset);
-                        }
-                    });
-        }
-        return kept;
-    }
-
     private static long timestamp(String text) {
         try {
             if (StartPoint.parse(text, Instant.now(), ZoneId.systemDefault())
@@ -97,14 +84,5 @@ final class TopicPurgeCommand extends AdminCommand {
             throw new CliException(ExitCode.USAGE, BEFORE_NEEDS_TIME + text + "'.", e);
         }
         throw new CliException(ExitCode.USAGE, BEFORE_NEEDS_TIME + text + "'.");
-    }
-
-    private static Map<TopicPartition, Long> offsets(Admin admin, List<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, ListOffsetsResultInfo> found = await(
-                admin.listOffsets(partitions.stream().collect(Collectors.toMap(Function.identity(), each -> spec)))
-                        .all());
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        found.forEach((partition, info) -> offsets.put(partition, info.offset()));
-        return offsets;
     }
 }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 
 /** Builds the JSON of a verdict: what is wrong and what to do about it, and what was not checked. */
 public final class ProblemNote {
@@ -17,12 +16,12 @@ public final class ProblemNote {
     public static JsonObject addTo(JsonObject page, String field, Consumer<Diagnosis> checks) {
         List<Finding> findings = new ArrayList<>();
         checks.accept(new Diagnosis(findings::add));
-        return page.put(field, json(findings, Level.ERROR, Level.WARNING))
-                .put("unchecked", json(findings, Level.SKIPPED));
+        return page.put(field, json(findings, List.of(Level.ERROR, Level.WARNING)))
+                .put("unchecked", json(findings, List.of(Level.SKIPPED)));
     }
 
-    private static List<JsonObject> json(List<Finding> findings, Level... levels) {
-        return Stream.of(levels)
+    private static List<JsonObject> json(List<Finding> findings, List<Level> levels) {
+        return levels.stream()
                 .flatMap(level -> findings.stream().filter(finding -> finding.level() == level))
                 .map(ProblemNote::json)
                 .toList();

@@ -110,6 +110,9 @@ class ConsoleIT {
     void showsRunningBrokers() {
         browser.open(address);
         browser.awaitText("1 of 1"); // the verdict on health depends on the free space of this machine
+        await().atMost(Duration.ofSeconds(60))
+                .until(() -> browser.evaluate("document.querySelector('div.problem strong') !== null")
+                        .asBoolean());
         assertThat(browser.evaluate("document.querySelector('.chart') !== null").asBoolean())
                 .isTrue();
         browser.press("Cluster");

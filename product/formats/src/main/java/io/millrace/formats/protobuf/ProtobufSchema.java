@@ -135,6 +135,17 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
+    public Optional<String> messageMisreadBy(ParsedSchema reader) {
+        if (MapEntries.shiftIndexes(((ProtobufSchema) reader).origin.compiled())) {
+            return Optional.empty();
+        }
+        return recordIndexes().entrySet().stream()
+                .filter(message -> !reader.recordName(message.getValue()).equals(Optional.of(message.getKey())))
+                .map(Map.Entry::getKey)
+                .min(String::compareTo);
+    }
+
+    @Override
     public Optional<ParsedSchema> withOtherIndexes() throws InvalidSchemaException {
         if (!MapEntries.shiftIndexes(origin.compiled())) {
             return Optional.empty();

@@ -55,6 +55,11 @@ public interface ParsedSchema {
         return type() == other.type() && normalized().equals(other.normalized());
     }
 
+    /** A message of this Protobuf file whose indexes do not select it in an equivalent file that has its maps last. */
+    default Optional<String> messageMisreadBy(ParsedSchema reader) {
+        return Optional.empty();
+    }
+
     /** The text for {@code format=serialized}: a Protobuf descriptor in base64. Other formats have only their canonical text. */
     default String serialized() {
         return canonical();

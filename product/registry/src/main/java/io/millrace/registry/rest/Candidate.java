@@ -92,7 +92,7 @@ final class Candidate {
             SchemaContent content = stored.content();
             if (content.type() == submitted.type() && eligible.test(content) && submitted.accepts(content)) {
                 deadline.check(versions, "send the schema in its registered form");
-                if (isEquivalent(stored)) {
+                if (isEquivalent(version, stored)) {
                     return Optional.of(version);
                 }
             }
@@ -100,9 +100,23 @@ final class Candidate {
         return Optional.empty();
     }
 
-    private boolean isEquivalent(StoredSchema stored) {
+    /** @throws RegistryException if it is equivalent, but its id would give records another type */
+    private boolean isEquivalent(SubjectVersion version, StoredSchema stored) {
         try {
-            return parsed().isEquivalentTo(parsers.parse(state, stored));
+            ParsedSchema reader = parsers.parse(state, stored);
+            if (!parsed().isEquivalentTo(reader)) {
+                return false;
+            }
+            Optional<String> misread = parsed().messageMisreadBy(reader);
+            if (misread.isPresent()) {
+                throw new RegistryException(
+                        ErrorCode.SCHEMA_NOT_FOUND,
+                        "Schema not found: " + version.label()
+                                + " has its maps in other places, so consumers would misread " + misread.get()
+                                + ". Let this client register the schema once (auto.register.schemas=true),"
+                                + " or declare nested messages before maps in its .proto file.");
+            }
+            return true;
         } catch (InvalidSchemaException unparsableImport) {
             return false; // the submitted schema can be parsed, so it is another one
         }

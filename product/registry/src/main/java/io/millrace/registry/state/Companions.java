@@ -29,6 +29,18 @@ public final class Companions {
                 .map(owner -> new SubjectVersion(subject, owner.version(), id, owner.deleted(), owner.timestampMs()));
     }
 
+    /** Records of a version can have the id of its companion, so the companion is deleted only with it. */
+    static void requireNoOwner(RegistryState state, SubjectVersion version) {
+        String owner = owner(version.subject());
+        if (!owner.equals(version.subject())
+                && sameNumber(state, owner, version).findAny().isPresent()) {
+            throw new RegistryException(
+                    ErrorCode.REFERENCE_EXISTS,
+                    "Cannot delete " + version.label() + " alone: records of subject '" + owner
+                            + "' can have its id. Delete the version there, which deletes both.");
+        }
+    }
+
     private static Stream<SubjectVersion> sameNumber(RegistryState state, String subject, SubjectVersion version) {
         return Stream.ofNullable(state.subject(subject).versions().get(version.version()));
     }

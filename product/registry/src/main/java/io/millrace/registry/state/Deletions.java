@@ -65,6 +65,7 @@ public final class Deletions {
     private static void delete(Changes changes, String name, List<SubjectVersion> named, boolean permanent) {
         RegistryState before = changes.state();
         before.settings().requireWritable(Companions.owner(name));
+        named.forEach(version -> Companions.requireNoOwner(before, version));
         List<SubjectVersion> versions = named.stream()
                 .flatMap(version -> Companions.with(before, version))
                 .toList();

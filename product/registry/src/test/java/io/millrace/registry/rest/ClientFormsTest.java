@@ -202,6 +202,28 @@ class ClientFormsTest {
     }
 
     @Test
+    void refusesToDeleteACompanionAlone() {
+        rest.register("s", EVENTS, PROTOBUF).json();
+
+        rest.delete("/subjects/s~map-entries").fails(42206, "subject 's'");
+        rest.delete("/subjects/s").is("[1]");
+        rest.delete("/subjects/s~map-entries/versions/1?permanent=true").fails(42206);
+        rest.get("/schemas/ids/2").has("{'id':2}");
+    }
+
+    @Test
+    void generatedCodeGetsNoIdOfACopyThatWouldMisreadItsRecords() throws Exception {
+        String source = EVENTS.replace("message Paid", "message Refunded {} message Paid");
+        rest.register("copy", served("" + rest.register("s", source, PROTOBUF).id()), PROTOBUF)
+                .json();
+
+        rest.post("/subjects/copy", compiled(source), PROTOBUF).fails(40403, "maps in other places");
+        rest.register("copy", compiled(source), PROTOBUF).has("{'id':2}");
+        rest.post("/subjects/copy", compiled(source), PROTOBUF).has("{'id':2}");
+        rest.post("/subjects/copy", source, PROTOBUF).has("{'id':1}");
+    }
+
+    @Test
     void generatedCodeFindsAnImportedFile() throws Exception {
         String source = EVENTS.replace("message Paid", "message Refunded {} message Paid");
         store(1, source);

@@ -103,7 +103,8 @@ final class AvroWriter {
     }
 
     private String bytesAdvice() {
-        return input.advice("If each character stands for a byte, add --json-encoding avro");
+        return input.advice("Correct the value. Add --json-encoding avro only if Avro's own encoder wrote the input:"
+                + " it reads each character as a byte, so other text becomes a wrong number");
     }
 
     /** Tells whether plain JSON selects this branch. False also if the steps are used up. */

@@ -70,6 +70,7 @@ class AvroNotationTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             D          | '£12.50'             |      | Field 'a': expected a number
             D          | '£5'                 |      | --json-encoding avro
+            D          | 'n/a'                |      | other text becomes a wrong number
             D          | '1\\u00a0250'        |      | expected a number
             D          | '12.50\\r'           |      | :12.50}
             ['null',D] | {'bytes':'£5'}       |      | --json-encoding avro

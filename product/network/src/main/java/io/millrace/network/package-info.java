@@ -10,6 +10,8 @@
  * </pre>
  *
  * The state of a connection belongs to its event loop. Handlers may complete on any thread.
+ *
+ * <p>A listener accepts connections at its limit, because they may be a broker's ({@code ConnectionSlots}).
  */
 @NullMarked
 package io.millrace.network;

@@ -8,6 +8,8 @@
  * ErrorMapping       exceptions -> error codes and error responses
  * RecordBatchFormat  header fields of record batches
  * </pre>
+ *
+ * <p>{@code ProduceReader} decodes Produce requests without Kafka's generated classes, which cost more CPU.
  */
 @NullMarked
 package io.millrace.protocol;

@@ -11,6 +11,8 @@
  *
  * <p>The decisions are in {@code coordinator.share.delivery}. All work runs in the blocking pool, as it may read old
  * records from disk.
+ *
+ * <p>A new leader reads the state, which fences the old one. Locks do not survive; accepted records do not come back.
  */
 @NullMarked
 package io.millrace.broker.share;

@@ -10,6 +10,10 @@
  *
  * {@link io.millrace.network.frame.FrameMemory}, {@link io.millrace.network.frame.MemoryBudget} and
  * {@link io.millrace.network.frame.ResponseMemory} limit the memory of partly received requests, complete requests and large responses.
+ *
+ * <p>Small frames share a chunk. A large one has its own buffer, which grows with the bytes that arrive. Connections
+ * are paused while complete requests fill their budget. Requests for responses that grow with the cluster, such as
+ * Metadata, wait for memory. From 128 KB on, a response is encoded piece by piece.
  */
 @NullMarked
 package io.millrace.network.frame;

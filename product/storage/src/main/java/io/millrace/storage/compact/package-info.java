@@ -9,6 +9,8 @@
  *
  * These decisions are made without threads, clocks and files: {@link CleanableLog}, {@link SegmentGroups}, {@link KeyOffsets},
  * {@link CleanedTransactions}, {@link RecordRetention} and {@link BatchRewriter}.
+ *
+ * <p>Compaction stays below the checkpointed recovery point, so it never meets recovery or the journal (decision 0009).
  */
 @NullMarked
 package io.millrace.storage.compact;

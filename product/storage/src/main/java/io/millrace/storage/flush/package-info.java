@@ -1,6 +1,14 @@
 /**
  * Makes appends durable (group commit). The flusher thread of a log directory takes all logs with new data. It flushes their files in parallel, or copies
  * small appends to one journal file and flushes that. After a crash {@link io.millrace.storage.flush.JournalReplay} writes the journal back to the logs.
+ *
+ * <p>Small is 32 KB, or 256 KB if several logs have at most 64 KB on average and 1 MB in all. New segments are flushed
+ * directly, and so is everything while there is no journal: before any load needs one, or on a full disk. Another
+ * thread flushes the segments of a full journal file, which is then used again. A truncation, move, deletion or stop
+ * flushes them at once. Only a power failure needs the journal: after {@code kill -9} the segments are complete.
+ *
+ * <p>Logs at {@code durability=memory} are flushed at a new segment and after 64 MB, to shorten recovery. A background
+ * thread does the large flushes, in slices.
  */
 @NullMarked
 package io.millrace.storage.flush;

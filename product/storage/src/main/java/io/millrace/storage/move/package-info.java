@@ -5,6 +5,9 @@
  * <pre>
  * PREPARE -> COPY ... -> FLUSH -> PAUSE -> COPY rest -> SKIP -> FLUSH -> SWITCH
  * </pre>
+ *
+ * <p>A log may change its directory between two appends. An earlier {@code LogPosition} is then looked up again
+ * (decision 0011).
  */
 @NullMarked
 package io.millrace.storage.move;

@@ -11,6 +11,10 @@
  * {@link io.millrace.storage.segment.SegmentRecovery}   checks and truncates the active segment after a crash
  * {@link io.millrace.storage.segment.CleanedSegment}    writes the segment that compaction puts in the place of others
  * </pre>
+ *
+ * <p>Lookups skip known damage ({@code Segment.damage}). Code that must not lose records looks at the damage first, as
+ * {@code LogReader} and {@code MoveReader} do. The file of a busy segment is longer than the segment, and ends with
+ * zeros (decision 0033).
  */
 @NullMarked
 package io.millrace.storage.segment;

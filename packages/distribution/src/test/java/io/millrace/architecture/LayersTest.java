@@ -123,8 +123,7 @@ class LayersTest {
                 .and()
                 .areAssignableTo("io.millrace.broker.api.ApiHandler")
                 .should()
-                .resideInAnyPackage(
-                        "io.millrace.broker.api..", "io.millrace.monitoring.api", "io.millrace.registry.api")
+                .resideInAnyPackage("io.millrace.broker.api..", "io.millrace.monitoring.api")
                 .check(CLASSES);
     }
 
@@ -135,14 +134,15 @@ class LayersTest {
                 "|",
                 "console\\.(view|topics|records|groups|cluster|access|schemas)\\..*",
                 "formats\\..*",
-                "protocol\\.(RecordBatchFormat|ShareCountsField|records\\..*)",
+                "protocol\\.(RecordBatchFormat|operation\\..*|records\\..*)",
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "broker\\.verdict\\..*",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",
-                "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RowJson)",
+                "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow)",
                 "broker\\.lag\\.(StartPoint.*|LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition)",
                 "broker\\.tiering\\.(TieredRow|TieredTotals)");
+
         noClasses()
                 .that(resideInAnyPackage("io.millrace.console.*..")
                         .and(resideOutsideOfPackages("io.millrace.console.gateway"))

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.command.ExitCode;
-import io.millrace.monitoring.api.GiveUpHandler;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -231,7 +230,7 @@ class VerifyCommandTest {
             eventually(() -> assertThat(InProcessCommands.of(guarded).run(ExitCode.FAILED, "cluster verify"))
                     .containsIgnoringCase("alter"));
             var giveUp =
-                    new AlterConfigOp(new ConfigEntry(GiveUpHandler.KEY, "t:0:1:1:true"), AlterConfigOp.OpType.SET);
+                    new AlterConfigOp(new ConfigEntry("millrace:give-up", "t:0:1:1:true"), AlterConfigOp.OpType.SET);
             assertThatThrownBy(() -> admin.incrementalAlterConfigs(
                                     Map.of(new ConfigResource(ConfigResource.Type.BROKER, "0"), List.of(giveUp)))
                             .all()

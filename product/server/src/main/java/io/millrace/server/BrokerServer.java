@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.console.ConsoleServer;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.ClusterImage;
@@ -44,6 +45,11 @@ public final class BrokerServer implements AutoCloseable {
 
     public int brokerId() {
         return broker.node().identity().brokerId();
+    }
+
+    /** Runs Millrace's own operations without a connection. */
+    public OperationDispatcher operations() {
+        return broker.operations();
     }
 
     public Uuid clusterId() {

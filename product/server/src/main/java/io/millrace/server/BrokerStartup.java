@@ -2,22 +2,23 @@ package io.millrace.server;
 
 import io.millrace.broker.access.AccessGuard;
 import io.millrace.broker.activity.ClusterActivity;
+import io.millrace.broker.admin.AdoptOperation;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.cluster.ApiVersionsHandler;
 import io.millrace.broker.api.cluster.FeatureGate;
-import io.millrace.broker.api.topics.DeletedTopicHandler;
+import io.millrace.broker.api.cluster.OperationHandler;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.NodeSettings;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.broker.tiering.TieringSources;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.topics.DeletedTopicSweeper;
-import io.millrace.broker.unknown.UnknownTopics;
 import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.broker.verification.TransactionVerifier;
@@ -33,10 +34,7 @@ import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
-import io.millrace.monitoring.api.ActivityHandler;
-import io.millrace.monitoring.api.GiveUpHandler;
-import io.millrace.monitoring.api.MaintenanceHandler;
-import io.millrace.monitoring.api.UnknownTopicHandler;
+import io.millrace.monitoring.api.ChangeRecorder;
 import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkConfig;
@@ -44,13 +42,13 @@ import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.state.StateKind;
-import io.millrace.registry.api.RegistryHandler;
 import io.millrace.registry.route.RegistryRouter;
 import io.millrace.registry.validation.RegistryValidator;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.security.acl.ClientAccess;
 import io.millrace.server.StartupStages.Brokers;
+import io.millrace.server.StartupStages.Extensions;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.StartupStages.Network;
 import io.millrace.server.StartupStages.Storage;
@@ -109,15 +107,13 @@ final class BrokerStartup {
      */
     record Started(
             ClusterNode node,
+            OperationDispatcher operations,
             Map<String, InetSocketAddress> addresses,
             CompletableFuture<String> failure,
             Optional<InetSocketAddress> metricsAddress,
             Optional<Path> clientProperties,
             RegistrySetup registry,
             CompletableFuture<Optional<InetSocketAddress>> console) {}
-
-    /** The services that simulated brokers do not have. */
-    private record Extensions(ShareGroups shares, ClusterActivity activity, RegistryRouter registry) {}
 
     private BrokerStartup(BrokerConfig config, OpenedResources opened) {
         this.config = config;
@@ -171,8 +167,9 @@ final class BrokerStartup {
                 failure,
                 opened);
         ClusterActivity activity = monitoring.activity();
-        RequestDispatcher dispatcher = serve(
-                network, metadata, storage, brokers, services, new Extensions(shares, activity, registry.router()));
+        Extensions extensions = extend(brokers, services, shares, activity, registry.router());
+        OperationDispatcher operations = OperationTable.dispatcher(config, metadata, brokers, extensions);
+        RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
         sweepDeletedTopics(metadata, storage, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         Optional<InetSocketAddress> metricsAddress = monitoring.startMetrics(
@@ -186,12 +183,13 @@ final class BrokerStartup {
         http.startRegistry();
         return new Started(
                 metadata.node(),
+                operations,
                 network.listeners().addresses(),
                 failure,
                 metricsAddress,
                 clientProperties,
                 registry,
-                http.startConsole(network, metadata, storage, brokers, dispatcher, activity));
+                http.startConsole(network, metadata, storage, brokers, dispatcher, operations, activity));
     }
 
     private Network openNetwork() throws IOException {
@@ -405,18 +403,30 @@ final class BrokerStartup {
         services.follow();
     }
 
+    private Extensions extend(
+            Brokers brokers,
+            BrokerServices services,
+            ShareGroups shares,
+            ClusterActivity activity,
+            RegistryRouter registry) {
+        services.replication().repairs().events().listen(activity.local().history()::addForTopic);
+        RegistryTransport schemas = registry.transport(ClientAccess.UNRESTRICTED);
+        var restorePoints =
+                remote.map(setup -> setup.startRestorePoints(services, shares, brokers.requests(), schemas, opened));
+        return new Extensions(shares, activity, registry, restorePoints.orElse(List.of()));
+    }
+
     private RequestDispatcher serve(
             Network network,
             Metadata metadata,
             Storage storage,
             Brokers brokers,
             BrokerServices services,
-            Extensions extensions)
+            Extensions extensions,
+            OperationDispatcher operations)
             throws IOException {
         ShareGroups shares = extensions.shares();
-        ClusterActivity activity = extensions.activity();
-        RegistryRouter registry = extensions.registry();
-        RegistryTransport schemas = registry.transport(ClientAccess.UNRESTRICTED);
+        RegistryTransport schemas = extensions.registry().transport(ClientAccess.UNRESTRICTED);
         HandlerSettings settings = HandlerSettings.of(values);
         List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(
                 settings,
@@ -434,30 +444,10 @@ final class BrokerStartup {
                 FeatureGate.before(handlers, metadata.log()::image),
                 metadata.log()::image,
                 metadata.config()::autoCreatesTopics);
-        guarded = DeletedTopicHandler.before(
-                guarded,
-                metadata.log(),
-                settings.deleteTopics(),
-                activity.local().history()::addForTopic);
-        var unknown = new UnknownTopics(
-                metadata.log(),
-                storage.logDirs().replicas(),
-                activity,
-                settings.topicDefaults(),
-                settings.deleteTopics());
-        unknown.adoptInternalTopics();
-        guarded = UnknownTopicHandler.before(guarded, unknown);
-        if (remote.isPresent()) {
-            guarded = remote.get().withRestorePoints(guarded, services, shares, brokers.requests(), schemas, opened);
-        }
-        RequestDispatcher dispatcher = new RequestDispatcher(MaintenanceHandler.before(
-                GiveUpHandler.before(
-                        ActivityHandler.before(
-                                RegistryHandler.before(guarded, registry), activity, metadata.log()::image),
-                        services.replication(),
-                        activity.local().history()),
-                metadata.log(),
-                activity.local().history()));
+        guarded = ChangeRecorder.before(guarded, extensions.activity().local().history(), metadata.log()::image);
+        RequestDispatcher dispatcher = new RequestDispatcher(OperationHandler.before(guarded, operations));
+        AdoptOperation.adoptInternalTopics(
+                operations.asBroker(), metadata.log().image(), storage.logDirs().replicas());
         brokers.local().serve(dispatcher);
         network.server().serve(dispatcher);
         network.listeners().open(network.server());

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.console.ConsoleServer;
 import io.millrace.console.gateway.ConsoleSources;
 import io.millrace.http.HttpLimits;
@@ -38,6 +39,7 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
             Storage storage,
             Brokers brokers,
             RequestDispatcher dispatcher,
+            OperationDispatcher operations,
             ClusterActivity activity)
             throws IOException {
         if (config.console().isEmpty()) {
@@ -57,6 +59,7 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
                 metadata.config(),
                 network.server(),
                 dispatcher,
+                operations,
                 brokers.connections(),
                 leaders,
                 activity,

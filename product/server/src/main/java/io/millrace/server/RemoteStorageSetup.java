@@ -1,10 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.broker.api.ApiHandler;
-import io.millrace.broker.api.restore.RestoreHandler;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.operation.Operation;
 import io.millrace.broker.restore.PointParticipant;
 import io.millrace.broker.restore.PointSources;
+import io.millrace.broker.restore.PointStepOperation;
+import io.millrace.broker.restore.RestoreOperation;
 import io.millrace.broker.restore.RestorePointScheduler;
 import io.millrace.broker.tiering.TieringSources;
 import io.millrace.formats.registry.RegistryClient;
@@ -158,9 +159,8 @@ final class RemoteStorageSetup {
         replication.useObjectStore(store, pool);
     }
 
-    /** Starts to take restore points. Returns the handlers with those for restore points and restores. */
-    List<ApiHandler<?>> withRestorePoints(
-            List<ApiHandler<?>> handlers,
+    /** Starts to take restore points. Returns the operations for restore points and restores. */
+    List<Operation<?, ?>> startRestorePoints(
             BrokerServices services,
             ShareGroups shares,
             BrokerRequests brokers,
@@ -181,7 +181,7 @@ final class RemoteStorageSetup {
                 sources, store, participant, brokers, () -> settings.restorePointIntervalMs()));
         scheduler.start();
         restorePoints = Optional.of(scheduler);
-        return RestoreHandler.before(handlers, parts.metadata(), participant, shares.latest());
+        return List.of(new PointStepOperation(participant), new RestoreOperation(parts.metadata(), shares.latest()));
     }
 
     /**

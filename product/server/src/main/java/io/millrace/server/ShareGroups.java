@@ -66,7 +66,7 @@ public record ShareGroups(
     public List<ApiHandler<?>> handlers(GroupCoordinator groups) {
         ShareGroupOffsets offsets = new ShareGroupOffsets(groups, states, latest, requests.image());
         return List.of(
-                new DescribeShareGroupOffsetsHandler(offsets, requests),
+                new DescribeShareGroupOffsetsHandler(offsets),
                 new AlterShareGroupOffsetsHandler(offsets),
                 new DeleteShareGroupOffsetsHandler(offsets),
                 new ShareGroupHeartbeatHandler(groups),

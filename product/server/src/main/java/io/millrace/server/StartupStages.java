@@ -1,16 +1,20 @@
 package io.millrace.server;
 
+import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.operation.Operation;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.peer.BrokerConnections;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.registry.route.RegistryRouter;
 import io.millrace.replication.Replication;
 import io.millrace.server.settings.TopicSettingsResolver;
+import java.util.List;
 
 /** The results of the stages of {@link BrokerStartup}, which later stages use. */
 final class StartupStages {
@@ -41,4 +45,15 @@ final class StartupStages {
      */
     record Brokers(
             Replication replication, BrokerConnections connections, LocalRequests local, BrokerRequests requests) {}
+
+    /**
+     * The services that simulated brokers do not have.
+     *
+     * @param restorePoints empty without an object store
+     */
+    record Extensions(
+            ShareGroups shares,
+            ClusterActivity activity,
+            RegistryRouter registry,
+            List<Operation<?, ?>> restorePoints) {}
 }

@@ -10,8 +10,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.cluster.join.PeerConnections;
-import io.millrace.monitoring.api.MaintenanceHandler;
-import io.millrace.protocol.DeletedTopicAction;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -163,24 +161,24 @@ class AccessControlTest {
                     .all()
                     .get();
             assertThat(report(ann, "cluster:deleted:")).doesNotContain("secret");
-            assertThatThrownBy(() -> act(ann, id, DeletedTopicAction.FREE, "true"))
+            assertThatThrownBy(() -> act(ann, id, "free", "true"))
                     .hasCauseInstanceOf(AuthorizationException.class)
                     .hasMessageNotContaining("secret");
 
             for (AclOperation missing :
                     List.of(AclOperation.DELETE, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS)) {
-                await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, DeletedTopicAction.RESTORE, "mine"))
+                await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, "restore.as", "mine"))
                         .hasMessageContaining("needs the operation " + missing));
                 administrator
                         .createAcls(List.of(acl(missing, ResourceType.TOPIC, "secret")))
                         .all()
                         .get();
             }
-            await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, DeletedTopicAction.RESTORE, "secret"))
+            await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, "restore.as", "secret"))
                     .hasMessageContaining("needs the operation CREATE"));
             assertThat(report(ann, "cluster:deleted:")).contains("secret");
 
-            await().ignoreExceptions().untilAsserted(() -> act(ann, id, DeletedTopicAction.RESTORE, "mine"));
+            await().ignoreExceptions().untilAsserted(() -> act(ann, id, "restore.as", "mine"));
             awaitTopics(ann, "mine");
             assertThat(report(administrator, "cluster:changes:0")).contains("undeleted, from secret");
         }
@@ -188,7 +186,7 @@ class AccessControlTest {
 
     private static void act(Admin admin, Uuid topicId, String key, String value)
             throws ExecutionException, InterruptedException {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, DeletedTopicAction.PREFIX + topicId);
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, "millrace:deleted:" + topicId);
         var operation = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
         admin.incrementalAlterConfigs(Map.of(resource, List.of(operation)))
                 .all()
@@ -225,8 +223,8 @@ class AccessControlTest {
 
     @Test
     void maintenanceNeedsAlterOnTheCluster() throws Exception {
-        Map<ConfigResource, Collection<AlterConfigOp>> start = Map.of(
-                new ConfigResource(ConfigResource.Type.TOPIC, MaintenanceHandler.resourceName(0, true)), List.of());
+        Map<ConfigResource, Collection<AlterConfigOp>> start =
+                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "millrace:maintenance:start:0"), List.of());
         try (Admin administrator = anonymous();
                 Admin ann = ann()) {
             administrator

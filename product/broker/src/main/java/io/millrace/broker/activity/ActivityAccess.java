@@ -5,11 +5,10 @@ import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.ActivityRows.PinRow;
 import io.millrace.broker.activity.ActivityRows.TopicRow;
 import io.millrace.broker.activity.ActivityRows.WriterRow;
+import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.tiering.TieredRow;
 import io.millrace.security.acl.ClientAccess;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.GroupAuthorizationException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Applies ACLs to reports. Each needs the permissions of the Kafka request that reveals the same kind of data. */
@@ -17,15 +16,14 @@ final class ActivityAccess {
     private ActivityAccess() {}
 
     /** Throws an authorization exception if the client may not ask at all. */
-    static void require(ClientAccess access, ActivityQuery query) {
-        String name = query.argument();
-        switch (query.subject()) {
-            case TOPICS, DELETED, PINS, TIERED -> requireOnTopic(access, AclOperation.DESCRIBE, name);
-            case WRITERS -> requireOnTopic(access, AclOperation.READ, name);
+    static void require(OperationContext context, ActivityQuery.Subject subject, String name) {
+        ClientAccess access = context.access();
+        switch (subject) {
+            case TOPICS, DELETED, PINS, TIERED -> requireOnTopic(context, AclOperation.DESCRIBE, name);
+            case WRITERS -> requireOnTopic(context, AclOperation.READ, name);
             case LAG -> {
-                if (!name.isEmpty() && !access.permits(AclOperation.DESCRIBE, ResourceType.GROUP, name)) {
-                    throw new GroupAuthorizationException(
-                            access.principal() + " needs the operation DESCRIBE on the group.");
+                if (!name.isEmpty()) {
+                    context.requireOnGroup(AclOperation.DESCRIBE, name);
                 }
             }
             case UNKNOWN, CLIENTS, BALANCE, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY, STORE ->
@@ -36,9 +34,8 @@ final class ActivityAccess {
                     access.requireOnCluster(AclOperation.DESCRIBE);
                 }
             }
-            case SUSPECT -> requireOnTopic(access, AclOperation.READ, BrokerDamage.topicOf(name));
+            case SUSPECT -> requireOnTopic(context, AclOperation.READ, BrokerDamage.topicOf(name));
             case LOST_OBJECTS, FILES -> access.requireOnCluster(AclOperation.DESCRIBE);
-            case VERIFY, READ_OBJECTS, FIND_OBJECTS -> access.requireOnCluster(AclOperation.ALTER);
             case CHANGES -> {
                 access.requireOnCluster(AclOperation.DESCRIBE);
                 access.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
@@ -46,10 +43,9 @@ final class ActivityAccess {
         }
     }
 
-    private static void requireOnTopic(ClientAccess access, AclOperation operation, String topic) {
-        if (!topic.isEmpty() && !access.permits(operation, ResourceType.TOPIC, topic)) {
-            throw new TopicAuthorizationException(
-                    access.principal() + " needs the operation " + operation + " on the topic.");
+    private static void requireOnTopic(OperationContext context, AclOperation operation, String topic) {
+        if (!topic.isEmpty()) {
+            context.requireOnTopic(operation, topic);
         }
     }
 

@@ -222,9 +222,6 @@ public final class BrokerActivity implements AutoCloseable {
             case FILES -> LogFileRow.search(brokerId(), logs);
             case DAMAGE -> damage().rows().filter(row -> selected.test(row.topic()));
             case SUSPECT -> damage().suspect(query.argument());
-            case VERIFY -> Stream.of(damage().verify(query.argument()));
-            case READ_OBJECTS, FIND_OBJECTS ->
-                tiering().sources().stream().map(sources -> VerifyRow.ofObjects(brokerId(), sources.objects(), query));
             case LOST_OBJECTS -> tiering().losses().stream().filter(row -> selected.test(row.topic()));
             case TIERED -> tiering().partitions(selected).stream();
             case STORE -> Stream.of(tiering().store(query.argument().equals(StoreRow.CHECK)));

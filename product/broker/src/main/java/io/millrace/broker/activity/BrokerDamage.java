@@ -76,8 +76,7 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
     }
 
     /** Starts a check of the logs, or returns its progress. */
-    VerifyRow verify(String argument) {
-        VerifyRow.Request request = VerifyRow.Request.parse(argument);
+    VerifyRow verify(VerifyOperation.Request request) {
         CheckProgress progress;
         try {
             progress = logs.checks()

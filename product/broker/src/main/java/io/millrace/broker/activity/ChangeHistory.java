@@ -1,8 +1,10 @@
 package io.millrace.broker.activity;
 
 import io.millrace.broker.activity.ActivityRows.ChangeRow;
-import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.audit.ChangeSink;
 import io.millrace.metadata.repair.MoveKind;
+import io.millrace.protocol.operation.RecordJson;
+import io.millrace.security.acl.ClientAccess;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * {@code changes.log.1}. The files are not flushed, and damaged lines are skipped: no state depends on them. Safe for any
  * thread; {@link #add} never blocks.
  */
-public final class ChangeHistory {
+public final class ChangeHistory implements ChangeSink {
     private static final Logger LOG = LoggerFactory.getLogger(ChangeHistory.class);
     static final int FILE_BYTES_MAX = 1 << 20;
     private static final int PENDING_MAX = 10_000;
@@ -57,16 +59,16 @@ public final class ChangeHistory {
         addUncounted(row);
     }
 
-    /** Records a change of a topic that a client has requested. */
-    public void addForTopic(RequestContext context, String topic, String change) {
+    @Override
+    public void changed(ClientAccess client, String kind, String name, String change) {
         add(new ChangeRow(
-                context.nowMs(),
-                "topic",
-                topic,
+                System.currentTimeMillis(),
+                kind,
+                name,
                 change,
-                context.principal().toString(),
-                context.clientId(),
-                context.clientAddress().getHostAddress()));
+                client.principal().toString(),
+                client.clientId(),
+                client.host()));
     }
 
     /** Records a change of a topic that no client has requested. */
@@ -122,7 +124,7 @@ public final class ChangeHistory {
             ChangeRow row;
             while (size < FILE_BYTES_MAX && (row = pending.poll()) != null) {
                 // The newline comes first, to end a line that a crash has left incomplete.
-                byte[] line = ('\n' + RowJson.write(row)).getBytes(StandardCharsets.UTF_8);
+                byte[] line = ('\n' + RecordJson.write(row)).getBytes(StandardCharsets.UTF_8);
                 out.write(line);
                 size += line.length;
             }
@@ -147,8 +149,8 @@ public final class ChangeHistory {
 
     private Optional<ChangeRow> parse(String line) {
         try {
-            return Optional.of(RowJson.read(ChangeRow.class, line));
-        } catch (IOException e) {
+            return Optional.of(RecordJson.read(ChangeRow.class, line));
+        } catch (IllegalArgumentException e) {
             LOG.debug("Skipped a damaged line of {}", file, e);
             return Optional.empty();
         }

@@ -1,7 +1,5 @@
 package io.millrace.broker.api;
 
-import java.util.List;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
@@ -11,14 +9,6 @@ public abstract class ForwardingHandler<Q extends ApiMessage> implements ApiHand
 
     protected ForwardingHandler(ApiHandler<Q> handler) {
         this.handler = handler;
-    }
-
-    /** Returns the handlers, with another one before that of IncrementalAlterConfigs. Millrace's own requests use that API key. */
-    protected static List<ApiHandler<?>> beforeAlterConfigs(
-            List<ApiHandler<?>> handlers, UnaryOperator<ApiHandler<?>> wrap) {
-        return handlers.stream()
-                .<ApiHandler<?>>map(each -> each.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS ? wrap.apply(each) : each)
-                .toList();
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
@@ -89,20 +90,14 @@ public final class AuditLog {
     /**
      * A change by an administrator.
      *
-     * @param request API key of the request
+     * @param request name of the API key or of the operation
      * @param error NONE for success
      */
-    static void changed(
-            KafkaPrincipal principal,
-            InetAddress address,
-            String clientId,
-            String request,
-            String resource,
-            Errors error) {
-        AuditEvent event = new AuditEvent("change", principal.toString(), address.getHostAddress())
-                .with("clientId", clientId)
-                .with("operation", request)
-                .with("resource", resource);
+    public static void changed(ClientAccess client, String request, String resource, Errors error) {
+        if (!LOG.isInfoEnabled() || error.exception() instanceof AuthorizationException) {
+            return; // a denial has a line of its own
+        }
+        AuditEvent event = event("change", client).with("operation", request).with("resource", resource);
         if (error == Errors.NONE) {
             write(event.with("result", "ok"), 0);
         } else {

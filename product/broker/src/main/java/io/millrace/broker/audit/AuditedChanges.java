@@ -2,10 +2,8 @@ package io.millrace.broker.audit;
 
 import io.millrace.broker.api.RequestContext;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
@@ -30,32 +28,14 @@ import org.jspecify.annotations.Nullable;
 public final class AuditedChanges {
     private record Change(String resource, short error) {}
 
-    /** Refused operations have lines of their own. */
-    private static final Set<Errors> DENIED = EnumSet.of(
-            Errors.TOPIC_AUTHORIZATION_FAILED, Errors.GROUP_AUTHORIZATION_FAILED, Errors.CLUSTER_AUTHORIZATION_FAILED);
-
     private AuditedChanges() {}
 
     /** Does nothing for requests that change none of these. */
     public static void log(RequestContext context, ApiKeys key, ApiMessage request, @Nullable ApiMessage response) {
         if (response != null && AuditLog.isEnabled()) {
             changes(request, response)
-                    .filter(change -> !DENIED.contains(Errors.forCode(change.error)))
                     .forEach(change -> AuditLog.changed(
-                            context.principal(),
-                            context.clientAddress(),
-                            context.clientId(),
-                            key.name,
-                            change.resource,
-                            Errors.forCode(change.error)));
-        }
-    }
-
-    /** Writes a change for which Kafka has no request. */
-    public static void log(RequestContext context, String operation, String resource, Errors error) {
-        if (AuditLog.isEnabled()) {
-            AuditLog.changed(
-                    context.principal(), context.clientAddress(), context.clientId(), operation, resource, error);
+                            context.access(), key.name, change.resource, Errors.forCode(change.error)));
         }
     }
 

@@ -13,7 +13,6 @@ import io.millrace.remote.store.ObjectStore;
 import io.millrace.remote.upload.CopyQuota;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -49,13 +48,6 @@ public final class PointParticipant implements AutoCloseable {
     /** Returns the size of the tails that this broker has uploaded since its start. */
     long uploadedBytes() {
         return uploadedBytes.get();
-    }
-
-    /** Serves the contents of a {@link RestoreField#POINT_STEP}. */
-    public CompletableFuture<byte[]> handle(ByteBuffer request) {
-        return CompletableFuture.supplyAsync(() -> PointRequest.decode(request), threads)
-                .thenCompose(this::handle)
-                .thenApplyAsync(PointReport::encode, threads);
     }
 
     synchronized CompletableFuture<PointReport> handle(PointRequest request) {

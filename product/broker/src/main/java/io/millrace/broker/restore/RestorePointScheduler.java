@@ -9,8 +9,8 @@ import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.OperationTransport;
 import io.millrace.remote.history.UnknownHistory;
-import io.millrace.remote.restore.RestoreField;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
 import java.util.Optional;
@@ -21,8 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -226,13 +225,11 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         if (receiverId == brokerId) {
             return participant.handle(request);
         }
-        return brokers.send(
-                        receiverId,
-                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                        RestoreField.VERSION,
-                        RestoreField.POINT_STEP.request(request.encode()),
-                        new IncrementalAlterConfigsResponseData())
-                .thenApply(response -> PointReport.decode(RestoreField.POINT_STEP.contents(response)));
+        OperationTransport receiver =
+                (key, version, message, response) -> brokers.send(receiverId, key, version, message, response);
+        return receiver.find(PointStepOperation.TYPE, request)
+                .thenApply(report -> report.orElseThrow(
+                        () -> new UnsupportedVersionException("Broker " + receiverId + " has no remote.storage.url")));
     }
 
     /** Lets the next point upload the contents of a damaged pack again. Safe for any thread. */

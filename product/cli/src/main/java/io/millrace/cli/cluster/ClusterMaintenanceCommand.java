@@ -1,22 +1,18 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.admin.MaintenanceOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.monitoring.api.MaintenanceHandler;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
-import org.apache.kafka.common.errors.InvalidTopicException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.utils.Time;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -77,20 +73,16 @@ final class ClusterMaintenanceCommand extends AdminCommand {
     }
 
     private void request(Admin admin) {
-        if (broker < 0) {
-            throw ClusterLayout.brokerNotFound(broker);
-        }
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, MaintenanceHandler.resourceName(broker, !end));
         try {
-            await(
-                    admin.incrementalAlterConfigs(Map.of(resource, List.of())).all(),
-                    BrokerIdNotRegisteredException.class,
-                    ClusterLayout.brokerNotFound(broker));
-        } catch (InvalidTopicException | UnknownTopicOrPartitionException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "The broker that answered does not support maintenance: it is Apache Kafka, or an older Millrace. Upgrade all brokers, and run 'millrace cluster upgrade'.",
-                    e);
+            if (operations(admin)
+                    .find(MaintenanceOperation.TYPE, new MaintenanceOperation.Request(broker, !end))
+                    .isEmpty()) {
+                throw new CliException(
+                        ExitCode.FAILED,
+                        "The broker that answered does not support maintenance: it is Apache Kafka, or an older Millrace. Upgrade all brokers, and run 'millrace cluster upgrade'.");
+            }
+        } catch (BrokerIdNotRegisteredException _) {
+            throw ClusterLayout.brokerNotFound(broker);
         }
     }
 

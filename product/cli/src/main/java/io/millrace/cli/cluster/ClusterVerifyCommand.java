@@ -3,13 +3,15 @@ package io.millrace.cli.cluster;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.DamageRow;
-import io.millrace.broker.activity.RowJson;
+import io.millrace.broker.activity.VerifyOperation;
+import io.millrace.broker.activity.VerifyOperation.Target;
 import io.millrace.broker.activity.VerifyRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -90,11 +92,11 @@ final class ClusterVerifyCommand extends AdminCommand {
                     UnknownTopicOrPartitionException.class,
                     CliException.topicNotFound(topic));
         }
-        VerifyProgress progress = check(admin, Subject.VERIFY);
+        VerifyProgress progress = check(admin, Target.LOGS);
         ActivityReport<DamageRow> damage = awaitRepairs(admin);
         List<VerifyRow> brokers = progress.results();
         show(brokers, damage.rows());
-        var store = StoreVerification.run(admin, topic, !skipsDownloads, subject -> check(admin, subject));
+        var store = StoreVerification.run(admin, topic, !skipsDownloads, target -> check(admin, target));
         showStore(store);
         List<Integer> unchecked = Stream.concat(
                         store.unchecked().stream(),
@@ -119,19 +121,18 @@ final class ClusterVerifyCommand extends AdminCommand {
         }
     }
 
-    private VerifyProgress check(Admin admin, Subject subject) {
-        String argument = new VerifyRow.Request(
-                        ThreadLocalRandom.current().nextLong(1L << 59), (long) throttleMib << 20, topic)
-                .argument();
+    private VerifyProgress check(Admin admin, Target target) {
+        var request = new VerifyOperation.Request(
+                ThreadLocalRandom.current().nextLong(1L << 59), (long) throttleMib << 20, topic);
         VerifyProgress progress = new VerifyProgress();
         pollMs = POLL_MS_MIN;
         while (true) {
-            progress.add(read(admin, subject, argument, VerifyRow.class));
+            progress.add(operations(admin).find(target.type(), request).orElseThrow(ClusterVerifyCommand::unsupported));
             if (progress.hasEnded()) {
                 return progress;
             }
             pause(
-                    subject == Subject.VERIFY
+                    target == Target.LOGS
                             ? progress.text()
                             : "Checking the object store. Downloaded "
                                     + Amounts.bytes((double) progress.sum(VerifyRow::bytes)) + '.');
@@ -141,7 +142,7 @@ final class ClusterVerifyCommand extends AdminCommand {
     private ActivityReport<DamageRow> awaitRepairs(Admin admin) {
         long deadlineNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(waitSeconds);
         while (true) {
-            ActivityReport<DamageRow> damage = read(admin, Subject.DAMAGE, topic, DamageRow.class);
+            ActivityReport<DamageRow> damage = ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class);
             long repairing =
                     damage.rows().stream().filter(DamageRow::repairsItself).count();
             if (repairing == 0 || System.nanoTime() - deadlineNanos >= 0) {
@@ -151,13 +152,10 @@ final class ClusterVerifyCommand extends AdminCommand {
         }
     }
 
-    private static <R extends Record> ActivityReport<R> read(
-            Admin admin, Subject subject, String argument, Class<R> type) {
-        return ActivityClient.find(admin, subject, argument, type)
-                .orElseThrow(
-                        () -> new CliException(
-                                ExitCode.FAILED,
-                                "The broker cannot check its logs on request: it is Apache Kafka, or an older Millrace. 'millrace log verify' checks the files on its machine."));
+    private static CliException unsupported() {
+        return new CliException(
+                ExitCode.FAILED,
+                "The broker cannot check its logs on request: it is Apache Kafka, or an older Millrace. 'millrace log verify' checks the files on its machine.");
     }
 
     /** Progress goes to stderr, where it does not disturb JSON. */
@@ -209,7 +207,7 @@ final class ClusterVerifyCommand extends AdminCommand {
     private void printJson(String type, Record row) {
         Map<String, @Nullable Object> object = new LinkedHashMap<>();
         object.put("type", type);
-        object.putAll(RowJson.fields(row));
+        object.putAll(RecordJson.fields(row));
         printJson(object);
     }
 

@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.VerifyOperation.Target;
 import io.millrace.broker.activity.VerifyRow;
 import io.millrace.broker.tiering.StoreRow;
 import io.millrace.cli.command.CliException;
@@ -25,8 +26,7 @@ import org.jspecify.annotations.Nullable;
  */
 record StoreVerification(List<VerifyRow> brokers, ActivityReport<ObjectLoss> losses) {
     /** @param check runs a check on all brokers to its end */
-    static StoreVerification run(
-            Admin admin, String topic, boolean downloads, Function<Subject, VerifyProgress> check) {
+    static StoreVerification run(Admin admin, String topic, boolean downloads, Function<Target, VerifyProgress> check) {
         boolean hasStore = ActivityClient.find(admin, Subject.STORE, "", StoreRow.class).stream()
                 .flatMap(report -> report.rows().stream())
                 .anyMatch(row -> !row.url().isEmpty());
@@ -34,11 +34,11 @@ record StoreVerification(List<VerifyRow> brokers, ActivityReport<ObjectLoss> los
             return new StoreVerification(List.of(), new ActivityReport<>(List.of(), List.of(), false));
         }
         var _ = losses(admin, topic); // fails if the broker is too old
-        VerifyProgress progress = check.apply(downloads ? Subject.READ_OBJECTS : Subject.FIND_OBJECTS);
+        VerifyProgress progress = check.apply(downloads ? Target.READ_OBJECTS : Target.FIND_OBJECTS);
         if (progress.sum(VerifyRow::rebuiltIndexes) > 0
                 && !losses(admin, topic).rows().isEmpty()) {
             // One broker may have uploaded what another has reported before.
-            var _ = check.apply(Subject.FIND_OBJECTS);
+            var _ = check.apply(Target.FIND_OBJECTS);
         }
         return new StoreVerification(progress.results(), losses(admin, topic));
     }

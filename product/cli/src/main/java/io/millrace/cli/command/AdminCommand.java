@@ -2,6 +2,8 @@ package io.millrace.cli.command;
 
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.operation.OperationClient;
 import io.millrace.security.acl.Principals;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
@@ -36,6 +38,11 @@ public abstract class AdminCommand extends ResultCommand {
     protected final void warnOfUnusedPrincipal(String principal) {
         Principals.warning(principal)
                 .ifPresent(warning -> err().println("millrace: " + warning + " Name each user instead."));
+    }
+
+    /** Returns the client for Millrace's own operations. */
+    public static OperationClient operations(Admin admin) {
+        return ClusterAdmin.operations(admin);
     }
 
     /** See {@link AdminResponses#await}. */

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.logging.ConsoleLogging;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -176,6 +177,6 @@ public final class ClientOptions {
     }
 
     public Admin admin() {
-        return Admin.create(withUserProperties(connect()));
+        return new ClusterAdmin(withUserProperties(connect()));
     }
 }

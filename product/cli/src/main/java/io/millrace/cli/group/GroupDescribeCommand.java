@@ -74,10 +74,7 @@ final class GroupDescribeCommand extends AdminCommand {
             printStreamsGroup(admin);
             return;
         }
-        ShareGroupReport report;
-        try (var leaders = new ShareCountsClient(client, warning -> err().println("millrace: " + warning))) {
-            report = ShareGroupReport.of(admin, leaders, description);
-        }
+        var report = ShareGroupReport.of(admin, warning -> err().println("millrace: " + warning), description);
         if (json) {
             printJson(report.json());
         } else {

@@ -5,12 +5,14 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ReportedLag;
-import io.millrace.protocol.ShareCountsField;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.operation.ShareCounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
@@ -26,16 +28,22 @@ import org.jspecify.annotations.Nullable;
 record ShareGroupReport(
         ShareGroupDescription group,
         Map<TopicPartition, SharePartitionOffsetInfo> offsets,
-        Map<TopicPartition, ShareCountsField> counts,
+        Map<TopicPartition, ShareCounts.Counts> counts,
         ReportedLag reported) {
-    static ShareGroupReport of(Admin admin, ShareCountsClient leaders, ShareGroupDescription group) {
+    static ShareGroupReport of(Admin admin, Consumer<String> warnings, ShareGroupDescription group) {
         String groupId = group.groupId();
         Map<TopicPartition, SharePartitionOffsetInfo> offsets =
                 new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
         offsets.putAll(AdminCommand.await(admin.listShareGroupOffsets(Map.of(groupId, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(groupId)));
-        return new ShareGroupReport(
-                group, offsets, leaders.counts(admin, groupId, offsets.keySet()), ReportedLag.read(admin, groupId));
+        ShareCounts counts = ClusterAdmin.operations(admin)
+                .find(ShareCounts.TYPE, new ShareCounts.Request(groupId, List.copyOf(offsets.keySet())))
+                .orElse(new ShareCounts(List.of(), List.of()));
+        if (!counts.missingBrokers().isEmpty() && counts.rows().size() < offsets.size()) {
+            warnings.accept("Cannot get the locked records from the brokers " + counts.missingBrokers()
+                    + ". See: millrace cluster status");
+        }
+        return new ShareGroupReport(group, offsets, counts.byPartition(), ReportedLag.read(admin, groupId));
     }
 
     private long members(TopicPartition partition) {
@@ -58,8 +66,8 @@ record ShareGroupReport(
                         .orElse(null);
     }
 
-    private @Nullable Long count(TopicPartition partition, ToLongFunction<ShareCountsField> value) {
-        ShareCountsField field = counts.get(partition);
+    private @Nullable Long count(TopicPartition partition, ToLongFunction<ShareCounts.Counts> value) {
+        ShareCounts.Counts field = counts.get(partition);
         return field == null ? null : value.applyAsLong(field);
     }
 
@@ -76,9 +84,9 @@ record ShareGroupReport(
                 start(info),
                 unfinished(partition, info),
                 members(partition),
-                count(partition, ShareCountsField::locked),
-                count(partition, ShareCountsField::delivered),
-                count(partition, ShareCountsField::waiting)));
+                count(partition, ShareCounts.Counts::locked),
+                count(partition, ShareCounts.Counts::delivered),
+                count(partition, ShareCounts.Counts::waiting)));
         return header + table.text();
     }
 
@@ -96,11 +104,11 @@ record ShareGroupReport(
                         "members",
                         members(entry.getKey()),
                         "locked",
-                        count(entry.getKey(), ShareCountsField::locked),
+                        count(entry.getKey(), ShareCounts.Counts::locked),
                         "delivered",
-                        count(entry.getKey(), ShareCountsField::delivered),
+                        count(entry.getKey(), ShareCounts.Counts::delivered),
                         "waiting",
-                        count(entry.getKey(), ShareCountsField::waiting)))
+                        count(entry.getKey(), ShareCounts.Counts::waiting)))
                 .toList();
         return JsonText.object(
                 "group", group.groupId(),

@@ -1,12 +1,12 @@
 package io.millrace.cli.report;
 
 import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.RowJson;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.output.Table;
+import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.io.Console;
 import java.time.Duration;
@@ -84,7 +84,7 @@ abstract class ReportCommand<R extends Record> extends AdminCommand {
         List<R> rows =
                 report.rows().subList(0, Math.min(all, Objects.requireNonNullElse(limit, json ? all : TABLE_ROWS)));
         if (json) {
-            rows.forEach(row -> print(RowJson.write(row) + '\n'));
+            rows.forEach(row -> print(RecordJson.write(row) + '\n'));
         } else {
             String heading =
                     watch ? (isTerminal() ? CLEAR_SCREEN : "\n") + Amounts.time(System.currentTimeMillis()) + '\n' : "";

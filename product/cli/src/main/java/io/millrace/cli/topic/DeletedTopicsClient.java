@@ -3,18 +3,15 @@ package io.millrace.cli.topic;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.DeletedTopicRow;
+import io.millrace.broker.admin.FreeTopicOperation;
+import io.millrace.broker.admin.UndeleteOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.protocol.DeletedTopicAction;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, restores and frees deleted topics. */
@@ -36,18 +33,11 @@ public record DeletedTopicsClient(Admin admin) {
     }
 
     void restore(String topicId, String name) {
-        send(topicId, DeletedTopicAction.RESTORE, name);
+        AdminCommand.operations(admin).call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name));
     }
 
     void free(String topicId) {
-        send(topicId, DeletedTopicAction.FREE, "true");
-    }
-
-    private void send(String topicId, String key, String value) {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, DeletedTopicAction.PREFIX + topicId);
-        var operation = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-        AdminCommand.await(admin.incrementalAlterConfigs(Map.of(resource, List.of(operation)))
-                .all());
+        AdminCommand.operations(admin).call(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(topicId));
     }
 
     /** @param id null if the user has named none */

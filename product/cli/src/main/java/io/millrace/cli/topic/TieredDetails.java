@@ -1,9 +1,9 @@
 package io.millrace.cli.topic;
 
-import io.millrace.broker.activity.RowJson;
 import io.millrace.broker.tiering.TieredRow;
 import io.millrace.broker.tiering.TieredTotals;
 import io.millrace.cli.output.Table;
+import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Map;
@@ -50,14 +50,14 @@ record TieredDetails(List<TieredRow> rows) {
 
     Optional<Map<String, Object>> toJson() {
         return TieredTotals.of(rows).map(totals -> {
-            Map<String, Object> object = RowJson.fields(totals);
+            Map<String, Object> object = RecordJson.fields(totals);
             object.put("partitions", rows.stream().map(TieredDetails::toJson).toList());
             return object;
         });
     }
 
     private static Map<String, Object> toJson(TieredRow row) {
-        Map<String, Object> object = RowJson.fields(row);
+        Map<String, Object> object = RecordJson.fields(row);
         object.remove("topic");
         object.remove("restorePointAgeMs");
         return object;

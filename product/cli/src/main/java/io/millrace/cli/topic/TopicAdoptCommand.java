@@ -1,9 +1,9 @@
 package io.millrace.cli.topic;
 
 import io.millrace.broker.activity.UnknownLogRow;
+import io.millrace.broker.admin.AdoptOperation;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.monitoring.api.UnknownTopicHandler;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -39,7 +39,8 @@ final class TopicAdoptCommand extends UnknownLogsCommand {
         UnknownLogRow any = logs.getFirst();
         String name = newName.isEmpty() ? any.topic() : newName;
         try {
-            send(admin, any.broker(), UnknownTopicHandler.adopt(any.topicId(), newName, partitions, force));
+            operations(admin)
+                    .call(AdoptOperation.TYPE, new AdoptOperation.Request(any.topicId(), newName, partitions, force));
         } catch (TopicExistsException e) {
             throw new CliException(
                     ExitCode.FAILED,

@@ -3,7 +3,6 @@ package io.millrace.cli.topic;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.PinRow;
 import io.millrace.broker.activity.ActivityRows.TopicRow;
-import io.millrace.broker.activity.RowJson;
 import io.millrace.broker.tiering.TieredRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
@@ -11,6 +10,7 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.metadata.config.PinnedReplicas;
+import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.util.HashMap;
 import java.util.List;
@@ -157,7 +157,7 @@ final class TopicDescribeCommand extends AdminCommand {
                         "pinnedPartitions",
                         PinnedReplicas.parse(pinned).stream().boxed().toList());
             }
-            usage.map(RowJson::fields).ifPresent(object::putAll);
+            usage.map(RecordJson::fields).ifPresent(object::putAll);
             tiered.toJson().ifPresent(storage -> object.put("tieredStorage", storage));
             return object;
         }

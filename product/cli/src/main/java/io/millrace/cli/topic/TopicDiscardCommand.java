@@ -1,7 +1,7 @@
 package io.millrace.cli.topic;
 
 import io.millrace.broker.activity.UnknownLogRow;
-import io.millrace.monitoring.api.UnknownTopicHandler;
+import io.millrace.broker.admin.DiscardOperation;
 import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -28,7 +28,8 @@ final class TopicDiscardCommand extends UnknownLogsCommand {
         List<Integer> brokers =
                 logs.stream().map(UnknownLogRow::broker).distinct().toList();
         if (execute) {
-            brokers.forEach(broker -> send(admin, broker, UnknownTopicHandler.discard(id)));
+            brokers.forEach(
+                    broker -> operations(admin).call(DiscardOperation.TYPE, new DiscardOperation.Request(broker, id)));
         }
         long bytes = logs.stream().mapToLong(UnknownLogRow::sizeBytes).sum();
         String found =

@@ -3,23 +3,19 @@ package io.millrace.cli.topic;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.DamageRow;
+import io.millrace.broker.admin.GiveUpOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.api.GiveUpHandler;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -115,15 +111,10 @@ final class TopicGiveUpCommand extends AdminCommand {
     }
 
     private String giveUp(Admin admin, DamageRow row) {
-        var broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(row.broker()));
-        String value = GiveUpHandler.value(
-                new TopicPartition(topic, row.partition()), row.firstOffset(), row.lastOffset(), force);
+        var request = new GiveUpOperation.Request(
+                row.broker(), topic, row.partition(), row.firstOffset(), row.lastOffset(), force);
         try {
-            await(admin.incrementalAlterConfigs(Map.of(
-                            broker,
-                            List.of(new AlterConfigOp(
-                                    new ConfigEntry(GiveUpHandler.KEY, value), AlterConfigOp.OpType.SET))))
-                    .all());
+            operations(admin).call(GiveUpOperation.TYPE, request);
             return "given_up";
         } catch (PolicyViolationException refused) {
             throw new CliException(ExitCode.FAILED, String.valueOf(refused.getMessage()), refused);

@@ -1,15 +1,9 @@
 package io.millrace.cli.topic;
 
+import io.millrace.broker.admin.PinOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.metadata.config.PinnedReplicas;
-import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -37,14 +31,11 @@ final class TopicPinCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        var change = new AlterConfigOp(
-                new ConfigEntry(PinnedReplicas.KEY, PinnedReplicas.ALL), release ? OpType.DELETE : OpType.SET);
-        await(
-                admin.incrementalAlterConfigs(
-                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
-                        .all(),
-                UnknownTopicOrPartitionException.class,
-                CliException.topicNotFound(topic));
+        try {
+            operations(admin).call(PinOperation.TYPE, new PinOperation.Request(topic, !release));
+        } catch (UnknownTopicOrPartitionException _) {
+            throw CliException.topicNotFound(topic);
+        }
         printResult(
                 release
                         ? "Released topic " + topic + ". Automatic balancing may move its replicas and leaders."

@@ -7,13 +7,8 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.monitoring.api.UnknownTopicHandler;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
 import picocli.CommandLine.Parameters;
 
 /** A command for the unknown logs of one topic. */
@@ -41,12 +36,5 @@ abstract class UnknownLogsCommand extends AdminCommand {
                     ExitCode.USAGE, "Several topics had the name '" + topic + "'. Use one of their ids: " + ids + '.');
         }
         change(admin, logs, report.missingBrokers());
-    }
-
-    static void send(Admin admin, int broker, String action) {
-        var operation = new AlterConfigOp(new ConfigEntry(UnknownTopicHandler.KEY, action), AlterConfigOp.OpType.SET);
-        await(admin.incrementalAlterConfigs(Map.of(
-                        new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker)), List.of(operation)))
-                .all());
     }
 }

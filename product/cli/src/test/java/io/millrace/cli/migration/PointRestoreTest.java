@@ -6,12 +6,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.metadata.MetadataCommand;
-import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.remote.restore.PointKeys;
 import io.millrace.remote.restore.PointStore;
 import io.millrace.remote.restore.PointSummary;
-import io.millrace.remote.restore.RestoreField;
+import io.millrace.remote.restore.RestoreCall;
 import io.millrace.remote.restore.RestorePoint;
 import io.millrace.remote.restore.SavedGroup;
 import io.millrace.remote.restore.SavedPartition;
@@ -44,13 +43,10 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
-import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -349,16 +345,8 @@ class PointRestoreTest {
         assertThat(target.read("events")).containsExactly("0:own");
     }
 
-    private static void request(LocalCluster cluster, RestoreField field, MetadataCommand command) throws Exception {
-        Node broker = cluster.logs()
-                .admin()
-                .describeCluster()
-                .nodes()
-                .get()
-                .iterator()
-                .next();
-        var request = new IncrementalAlterConfigsRequest.Builder(field.request(CommandCodec.encode(command)));
-        field.contents(((IncrementalAlterConfigsResponse) cluster.logs().send(broker, request)).data());
+    private static void request(LocalCluster cluster, MetadataCommand command) throws Exception {
+        cluster.logs().admin().call(RestoreCall.TYPE, new RestoreCall(false, Optional.of(command)));
     }
 
     @Test
@@ -377,16 +365,12 @@ class PointRestoreTest {
         var inherit =
                 new MetadataCommand.InheritRemoteLogs(List.of(new MetadataCommand.InheritedLog(topicId, 0, pointer)));
 
-        assertThatThrownBy(() -> request(cluster, RestoreField.RESTORE, inherit))
-                .hasMessageContaining("events-0 already has records");
-        assertThatThrownBy(() -> request(cluster, RestoreField.RESTORE, new MetadataCommand.DeleteTopic(topicId)))
+        assertThatThrownBy(() -> request(cluster, inherit)).hasMessageContaining("events-0 already has records");
+        assertThatThrownBy(() -> request(cluster, new MetadataCommand.DeleteTopic(topicId)))
                 .hasMessageContaining("cannot send DeleteTopic");
 
         LocalCluster restricted = start("super.users", "User:admin");
-        for (RestoreField field : RestoreField.values()) {
-            assertThatThrownBy(() -> request(restricted, field, inherit))
-                    .isInstanceOf(ClusterAuthorizationException.class);
-        }
+        assertThatThrownBy(() -> request(restricted, inherit)).isInstanceOf(ClusterAuthorizationException.class);
     }
 
     @Test

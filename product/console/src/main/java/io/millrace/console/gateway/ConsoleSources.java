@@ -3,6 +3,7 @@ package io.millrace.console.gateway;
 import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
@@ -28,6 +29,7 @@ public record ConsoleSources(
         EffectiveConfig config,
         NetworkServer network,
         RequestDispatcher dispatcher,
+        OperationDispatcher operations,
         BrokerConnections peers,
         LeaderLogs leaders,
         ClusterActivity activity,

@@ -1,15 +1,16 @@
 package io.millrace.console.gateway;
 
-import io.millrace.broker.activity.ActivityQuery;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.OffsetChanges;
+import io.millrace.broker.activity.ReportOperation;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.lag.Await;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.lag.GroupPosition;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.RemoteLeaders;
+import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.quota.ClientLimits;
 import io.millrace.broker.quota.QuotaLimit;
 import io.millrace.broker.verdict.ClusterFacts;
@@ -27,6 +28,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.CordonedLogDirs;
 import io.millrace.network.NetworkServer;
 import io.millrace.protocol.ForwardedUser;
+import io.millrace.protocol.operation.OperationClient;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
@@ -357,9 +359,16 @@ public final class UserGateway implements ConsoleView {
     @Override
     public <R extends Record> ActivityReport<R> report(Subject subject, String argument, Class<R> row)
             throws IOException {
-        ActivityReport<?> report = sources.activity().answer(access, new ActivityQuery(false, subject, argument));
-        return new ActivityReport<>(
-                report.rows().stream().map(row::cast).toList(), report.missingBrokers(), report.truncated());
+        return ReportOperation.read(operations(), subject, argument, row);
+    }
+
+    @Override
+    public OperationClient operations() {
+        return new OperationContext(
+                sources.operations(),
+                access,
+                false,
+                count -> user.quotas().changePartitions(user(), access.clientId(), count, true) == 0);
     }
 
     @Override

@@ -13,7 +13,7 @@ import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
-import io.millrace.protocol.ShareCountsField;
+import io.millrace.protocol.operation.ShareCounts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -87,8 +87,11 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
                         lag -> lag.partition().topic())
                 .thenComparingInt(lag -> lag.partition().partition()));
         List<GroupMember> members = view.members(group);
-        Map<TopicPartition, ShareCountsField> counts =
-                group.isShare() ? new ShareOffsets(view, id).counts(lags) : Map.of();
+        var asked = new ShareCounts.Request(
+                id, lags.stream().map(PartitionLag::partition).toList());
+        Map<TopicPartition, ShareCounts.Counts> counts = group.isShare()
+                ? view.operations().call(ShareCounts.TYPE, asked).byPartition()
+                : Map.of();
         var causes = new LagCauses(view, history, group, members);
         return ProblemNote.addTo(json(group, found, lags), "causes", diagnosis -> causes.find(diagnosis, lags))
                 .put("missingBrokers", positions.containsKey(id) ? List.of() : List.of(group.coordinator()))

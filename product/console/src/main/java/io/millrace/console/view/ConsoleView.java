@@ -12,6 +12,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.operation.OperationClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Collection;
@@ -165,7 +166,10 @@ public interface ConsoleView {
 
     List<String> subjectsWithPrefix(String prefix) throws IOException;
 
-    // ---- reports
+    // ---- operations and reports
+
+    /** Calls Millrace's own operations as the user. */
+    OperationClient operations();
 
     /** @param argument as in an {@code ActivityQuery} */
     <R extends Record> ActivityReport<R> report(Subject subject, String argument, Class<R> row) throws IOException;

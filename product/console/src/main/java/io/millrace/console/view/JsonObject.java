@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializer;
 import com.fasterxml.jackson.databind.ser.std.ToStringSerializerBase;
 import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.RowJson;
 import io.millrace.formats.JsonContent;
+import io.millrace.protocol.operation.RecordJson;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.HexFormat;
@@ -46,7 +46,7 @@ public final class JsonObject {
     /** The first rows of a report that match the search of a request. */
     public static JsonObject of(ActivityReport<?> report, ConsoleRequest request) {
         List<Map<String, Object>> rows = report.rows().stream()
-                .map(RowJson::fields)
+                .map(RecordJson::fields)
                 .filter(row ->
                         row.values().stream().anyMatch(value -> value instanceof String text && request.finds(text)))
                 .toList();

@@ -61,11 +61,6 @@ public final class ConfigChangePlanner {
     public ConfigChange incremental(ClusterImage image, ConfigResource resource, List<Op> ops) {
         requireDistinct(ops);
         DynamicConfigRules rules = rules(image, resource);
-        if (resource.type() == ConfigResource.Type.TOPIC
-                && ops.size() == 1
-                && ops.getFirst().name().equals(PinnedReplicas.KEY)) {
-            return PinnedReplicas.change(image, resource, ops.getFirst());
-        }
         Map<String, String> before = clientValues(image, resource);
         Map<String, String> set = new TreeMap<>();
         List<String> remove = new ArrayList<>();

@@ -2,16 +2,14 @@ package io.millrace.metadata.config;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
-import io.millrace.metadata.config.ConfigChangePlanner.Op;
+import io.millrace.metadata.TopicImage;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.StringJoiner;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Marks partitions whose replicas a user has assigned, so that automatic balancing leaves them and their preferred leader alone (decision 0036).
@@ -19,10 +17,8 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * return and AlterConfigs does not replace.
  */
 public final class PinnedReplicas {
-    /** IncrementalAlterConfigs pins all partitions by setting this key to {@link #ALL}, and releases them by deleting it. */
-    public static final String KEY = "millrace.replicas.pinned";
 
-    public static final String ALL = "*";
+    public static final String KEY = "millrace.replicas.pinned";
 
     /** The client id of {@code millrace cluster rebalance} and {@code drain}, whose reassignments pin nothing. */
     public static final String PLANNER_CLIENT_ID = "millrace-cluster-moves";
@@ -80,21 +76,13 @@ public final class PinnedReplicas {
         return partitions;
     }
 
-    /** Plans an operation on {@link #KEY} for a topic that exists. */
-    static ConfigChange change(ClusterImage image, ConfigResource topic, Op op) {
-        if (!areKept(image)) {
-            throw new UnsupportedVersionException("Pinned replicas need feature level " + FeatureLevel.SELF_REPAIR
-                    + ", but the cluster is at level " + image.featureLevel()
-                    + ". 'millrace cluster upgrade' shows how to raise it");
-        }
-        if (op.type() == OpType.DELETE) {
-            return new ConfigChange(topic, Map.of(), List.of(KEY));
-        }
-        if (op.type() != OpType.SET || !ALL.equals(op.value())) {
-            throw new InvalidConfigurationException(
-                    "Cannot " + op.type() + ' ' + KEY + '=' + op.value() + ". Set it to " + ALL + ", or delete it");
-        }
-        int count = image.topic(topic.name()).orElseThrow().partitions().size();
-        return new ConfigChange(topic, Map.of(KEY, format(range(0, count))), List.of());
+    /** Pins or releases all partitions of a topic. */
+    public static ChangeConfigs change(TopicImage topic, boolean pinned) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+        String all = format(range(0, topic.partitions().size()));
+        return new ChangeConfigs(List.of(
+                pinned
+                        ? new ConfigChange(resource, Map.of(KEY, all), List.of())
+                        : new ConfigChange(resource, Map.of(), List.of(KEY))));
     }
 }

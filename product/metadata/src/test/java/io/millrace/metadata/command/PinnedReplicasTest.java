@@ -1,7 +1,6 @@
 package io.millrace.metadata.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
@@ -16,7 +15,6 @@ import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.config.ConfigChangePlanner;
-import io.millrace.metadata.config.ConfigChangePlanner.Op;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.config.StaticConfig;
@@ -26,7 +24,6 @@ import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
@@ -52,9 +49,8 @@ class PinnedReplicasTest {
         return PinnedReplicas.text(image, "t");
     }
 
-    private String alter(OpType type, String value) {
-        return apply(new ChangeConfigs(
-                List.of(planner.incremental(image, RESOURCE, List.of(new Op(PinnedReplicas.KEY, type, value))))));
+    private String pin(boolean pinned) {
+        return apply(PinnedReplicas.change(image.topic("t").orElseThrow(), pinned));
     }
 
     private static ReplicaTarget target(int partition, int brokerId) {
@@ -75,21 +71,20 @@ class PinnedReplicasTest {
     }
 
     @Test
-    void onlyTheKeyItselfPinsAndReleasesATopic() {
+    void replacingTheConfigurationKeepsPins() {
         create(FeatureLevel.SELF_REPAIR);
 
-        assertThat(alter(OpType.SET, "*")).isEqualTo("0-5");
+        assertThat(pin(true)).isEqualTo("0-5");
         assertThat(apply(new ChangeConfigs(List.of(planner.replaceAll(image, RESOURCE, Map.of())))))
                 .isEqualTo("0-5");
-        assertThatThrownBy(() -> alter(OpType.SET, "x")).hasMessageContaining("Set it to *");
-        assertThat(alter(OpType.DELETE, "")).isEmpty();
+
+        assertThat(pin(false)).isEmpty();
     }
 
     @Test
     void pinsNothingBelowItsFeatureLevelOrForPlansOfTheCommandLine() {
         create(FeatureLevel.ACCESS);
         assertThat(PinnedReplicas.arePinnedBy(image, "adminclient-1")).isFalse();
-        assertThatThrownBy(() -> alter(OpType.SET, "*")).hasMessageContaining("millrace cluster upgrade");
 
         image = ClusterImage.EMPTY;
         create(FeatureLevel.SELF_REPAIR);
@@ -101,7 +96,7 @@ class PinnedReplicasTest {
     @Test
     void addedReplicasDoNotReplaceAPinnedPreferredLeader() {
         create(FeatureLevel.SELF_REPAIR);
-        alter(OpType.SET, "*");
+        pin(true);
 
         assertThat(MissingReplicaPlacement.plan(image, new Factors(2, 2), 10)
                         .orElseThrow()

@@ -17,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
-import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.Node;
@@ -53,17 +52,17 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
     /** After so many empty responses, fetches give the broker more time to read. */
     private static final int SHORT_FETCHES = 3;
 
-    private final Admin admin;
+    private final ClusterAdmin admin;
     private final RequestClients clients;
     private final Map<TopicPartition, Node> leaders = new ConcurrentHashMap<>();
 
     /** @param properties for Kafka's admin client */
     public ClusterLogs(Map<String, Object> properties) {
-        this.clients = new RequestClients(properties);
-        this.admin = Admin.create(properties);
+        this.admin = new ClusterAdmin(properties);
+        this.clients = admin.clients();
     }
 
-    public Admin admin() {
+    public ClusterAdmin admin() {
         return admin;
     }
 
@@ -274,7 +273,7 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
 
     @Override
     public void close() {
-        clients.close();
+
         admin.close(Duration.ZERO);
     }
 

@@ -6,14 +6,13 @@ import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.admin.RequestRetries;
-import io.millrace.protocol.RegistryField;
+import io.millrace.protocol.operation.RegistryCall;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
@@ -22,8 +21,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.ThrottlingQuotaExceededException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,19 +102,14 @@ public final class ClusterRegistry implements RegistryTransport {
     }
 
     private static RegistryResponse exchange(ClusterLogs cluster, Node node, RegistryRequest request) {
-        var call = new RegistryField.Call("", request.method(), request.target(), request.body());
-        Optional<RegistryField.Reply> answer;
-        try {
-            answer = RegistryField.reply(
-                    cluster.send(node, new IncrementalAlterConfigsRequest.Builder(RegistryField.request(call)))
-                            .data());
-        } catch (UnsupportedVersionException oldKafka) {
-            answer = Optional.empty();
-        }
-        RegistryField.Reply reply = answer.orElseGet(() -> new RegistryField.Reply(
-                RegistryErrorException.NO_REGISTRY,
-                "{\"error_code\":50101,\"message\":\"Broker " + node.id()
-                        + " has no schema registry. It needs a current version of Millrace\"}"));
+        var call = new RegistryCall("", request.method(), request.target(), request.body());
+        RegistryCall.Reply reply = cluster.admin()
+                .at(node)
+                .find(RegistryCall.TYPE, call)
+                .orElseGet(() -> new RegistryCall.Reply(
+                        RegistryErrorException.NO_REGISTRY,
+                        "{\"error_code\":50101,\"message\":\"Broker " + node.id()
+                                + " has no schema registry. It needs a current version of Millrace\"}"));
         return new RegistryResponse(reply.status(), reply.body());
     }
 

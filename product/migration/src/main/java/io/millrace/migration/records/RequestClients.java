@@ -1,7 +1,10 @@
 package io.millrace.migration.records;
 
 import java.io.IOException;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
@@ -35,6 +38,8 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * serve here, because they hide batches and transaction markers. Safe for any thread: each request borrows a client.
  */
 final class RequestClients implements AutoCloseable {
+    private static final long NEXT_BROKER_MS = 1_000;
+
     private final AdminClientConfig config;
     private final Metrics metrics = new Metrics();
     private final AtomicInteger created = new AtomicInteger();
@@ -52,6 +57,37 @@ final class RequestClients implements AutoCloseable {
 
     int timeoutMs() {
         return config.getInt(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG);
+    }
+
+    /**
+     * Returns a broker that accepts a connection, preferably a bootstrap server. While one is slow, it tries the next as well.
+     *
+     * @throws TimeoutException if none does
+     */
+    Node connectToAny(Collection<Node> brokers) {
+        List<String> bootstrap = config.getList(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG);
+        List<Node> ordered = brokers.stream()
+                .sorted(Comparator.comparing(node -> !bootstrap.contains(node.host() + ':' + node.port())))
+                .toList();
+        Client borrowed = Objects.requireNonNullElseGet(idle.poll(), this::create);
+        NetworkClient client = borrowed.network();
+        try {
+            for (var timer = Time.SYSTEM.timer(timeoutMs()); timer.notExpired(); timer.update()) {
+                long tried = 1 + timer.elapsedMs() / NEXT_BROKER_MS;
+                for (Node node : ordered.stream().limit(tried).toList()) {
+                    if (client.authenticationException(node) != null) {
+                        throw client.authenticationException(node);
+                    }
+                    if (client.ready(node, timer.currentTimeMs())) {
+                        return node;
+                    }
+                }
+                client.poll(NEXT_BROKER_MS / 10, timer.currentTimeMs());
+            }
+            throw new TimeoutException("Cannot connect to any of " + ordered);
+        } finally {
+            idle.add(borrowed);
+        }
     }
 
     /** @throws ResponseBuffers.Refused if the response has to wait for memory */

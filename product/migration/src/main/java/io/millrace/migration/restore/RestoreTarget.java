@@ -5,7 +5,6 @@ import static io.millrace.migration.admin.AdminResponses.await;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritedLog;
 import io.millrace.metadata.MetadataCommand.RecordOrigin;
-import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RestoreOrigin;
@@ -17,7 +16,7 @@ import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
-import io.millrace.remote.restore.RestoreField;
+import io.millrace.remote.restore.RestoreCall;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -32,13 +31,11 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
-import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
-import org.apache.kafka.common.requests.IncrementalAlterConfigsResponse;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /** The requests that only a restore from an object store sends to its target. Used by one thread. */
 final class RestoreTarget {
@@ -82,14 +79,11 @@ final class RestoreTarget {
 
     /** Returns the point of an earlier restore. Checks the user's permission and the feature level, too. */
     Optional<RestoreOrigin> origin() {
-        ByteBuffer response = send(new byte[0], true);
-        return response.hasRemaining()
-                ? Optional.of(((RecordOrigin) CommandCodec.decode(response)).origin())
-                : Optional.empty();
+        return send(new RestoreCall(true, Optional.empty()));
     }
 
     void recordOrigin(RestoreOrigin origin, boolean validateOnly) {
-        send(CommandCodec.encode(new RecordOrigin(origin)), validateOnly);
+        send(new RestoreCall(validateOnly, Optional.of(new RecordOrigin(origin))));
     }
 
     /** Gives empty partitions their remote records, and waits until their leaders continue behind them. */
@@ -105,7 +99,7 @@ final class RestoreTarget {
                             partition.partition(),
                             Objects.requireNonNull(pointers.get(partition))))
                     .toList();
-            send(CommandCodec.encode(new InheritRemoteLogs(inherited)), false);
+            send(new RestoreCall(false, Optional.of(new InheritRemoteLogs(inherited))));
             RequestRetries.call(() -> requireEnds(piece, pointers));
         }
     }
@@ -166,12 +160,9 @@ final class RestoreTarget {
         return true;
     }
 
-    private ByteBuffer send(byte[] contents, boolean validateOnly) {
-        return RequestRetries.call(() -> {
-            Node broker = await(admin.describeCluster().nodes()).iterator().next();
-            var request = new IncrementalAlterConfigsRequest.Builder(
-                    RestoreField.RESTORE.request(contents).setValidateOnly(validateOnly));
-            return RestoreField.RESTORE.contents(((IncrementalAlterConfigsResponse) logs.send(broker, request)).data());
-        });
+    private Optional<RestoreOrigin> send(RestoreCall call) {
+        return RequestRetries.call(() -> logs.admin().find(RestoreCall.TYPE, call))
+                .orElseThrow(() ->
+                        new UnsupportedVersionException("The broker has no remote.storage.url, or is too old for it"));
     }
 }

@@ -7,6 +7,7 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.ClusterImage;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -16,7 +17,7 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
 
 /** Adds the successful parts of administrative requests to the history of changes. */
-final class ChangeRecorder<Q extends ApiMessage> extends ForwardingHandler<Q> {
+public final class ChangeRecorder<Q extends ApiMessage> extends ForwardingHandler<Q> {
     static final Set<ApiKeys> KEYS = Set.of(
             ApiKeys.ALTER_CLIENT_QUOTAS,
             ApiKeys.ALTER_CONFIGS,
@@ -40,6 +41,14 @@ final class ChangeRecorder<Q extends ApiMessage> extends ForwardingHandler<Q> {
         super(handler);
         this.history = history;
         this.image = image;
+    }
+
+    public static List<ApiHandler<?>> before(
+            List<ApiHandler<?>> handlers, ChangeHistory history, Supplier<ClusterImage> image) {
+        return handlers.stream()
+                .<ApiHandler<?>>map(
+                        each -> KEYS.contains(each.key()) ? new ChangeRecorder<>(each, history, image) : each)
+                .toList();
     }
 
     @Override

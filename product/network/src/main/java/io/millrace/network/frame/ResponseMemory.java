@@ -1,9 +1,11 @@
 package io.millrace.network.frame;
 
 import io.millrace.protocol.ApiRequest;
-import io.millrace.protocol.RegistryField;
 import io.millrace.protocol.RequestHeader;
+import io.millrace.protocol.operation.OperationCall;
+import io.millrace.protocol.released.ReleasedFields;
 import java.util.EnumSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
@@ -72,16 +74,18 @@ public final class ResponseMemory {
     private static final int METADATA_OF_ALL_TOPICS = ApiKeys.values().length;
 
     /**
-     * Another separate kind. The shortest requests of the schema registry have the largest responses, so its estimate is the size of recent
-     * responses, and no multiple of the request.
+     * The first of the kinds that operations have by their names. Short requests can have the largest responses, so their estimate is the
+     * size of recent responses, and no multiple of the request.
      */
-    private static final int SCHEMA_REGISTRY = METADATA_OF_ALL_TOPICS + 1;
+    private static final int FIRST_OPERATION = METADATA_OF_ALL_TOPICS + 1;
+
+    private static final int OPERATION_KINDS = 509;
 
     private final MemoryBudget budget;
     /**
      * Response bytes per request byte, by kind of request. A larger ratio counts immediately, a smaller one gradually.
      */
-    private final AtomicLongArray sizeRatios = new AtomicLongArray(SCHEMA_REGISTRY + 1);
+    private final AtomicLongArray sizeRatios = new AtomicLongArray(FIRST_OPERATION + OPERATION_KINDS);
 
     public ResponseMemory(long bytesMax) {
         this.budget = new MemoryBudget(bytesMax);
@@ -104,8 +108,12 @@ public final class ResponseMemory {
     /** The memory for a response that has turned out to be large, whatever its API key. */
     public Reservation reservationForLarge(ApiRequest request, int frameBytes) {
         RequestHeader header = request.header();
-        if (header.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS && RegistryField.isIn(request.body())) {
-            return new Reservation(SCHEMA_REGISTRY, frameBytes);
+        Optional<OperationCall> call = header.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS
+                ? OperationCall.in(request.body()).or(() -> ReleasedFields.REGISTRY.call(request.body()))
+                : Optional.empty();
+        if (call.isPresent()) {
+            return new Reservation(
+                    FIRST_OPERATION + Math.floorMod(call.get().name().hashCode(), OPERATION_KINDS), frameBytes);
         }
         boolean allTopics = request.body() instanceof MetadataRequestData metadata
                 && (metadata.topics() == null
@@ -144,7 +152,7 @@ public final class ResponseMemory {
         }
 
         private int ratioBase() {
-            return kind == SCHEMA_REGISTRY ? 1 : Math.max(1, requestBytes);
+            return kind >= FIRST_OPERATION ? 1 : Math.max(1, requestBytes);
         }
 
         /** Whether the request has to wait for memory. */

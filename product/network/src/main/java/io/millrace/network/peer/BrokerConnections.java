@@ -6,6 +6,7 @@ import io.millrace.network.peer.BrokerConnection.ResponseFuture;
 import io.millrace.network.peer.RequestKind.Sender;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.ForwardedUser;
+import io.millrace.protocol.OperationTransport;
 import io.millrace.protocol.RequestFrame;
 import io.millrace.replication.follower.CopyRequest;
 import io.millrace.replication.follower.FetchedRecords;
@@ -152,6 +153,13 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             @Nullable ForwardedUser user, int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
         RequestKind kind = new RequestKind(user == null ? Sender.REGISTRY : Sender.USER, key);
         return exchange(user, brokerId, kind, version, request, response);
+    }
+
+    /** Carries operations to a broker, in the name of a user unless that is null. */
+    public OperationTransport operations(int brokerId, @Nullable ForwardedUser user) {
+        Sender sender = user == null ? Sender.OPERATION : Sender.USER;
+        return (key, version, request, response) ->
+                exchange(user, brokerId, new RequestKind(sender, key), version, request, response);
     }
 
     private <T extends ApiMessage> CompletableFuture<T> exchange(

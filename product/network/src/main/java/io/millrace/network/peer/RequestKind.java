@@ -17,9 +17,11 @@ record RequestKind(Sender sender, ApiKeys key) {
         FOLLOWER(128),
         REPAIR(4),
         BROKER(8),
+        /** Operations without a user, such as reports. The steps of a restore point must not wait for them. */
+        OPERATION(8),
         /** The schema registry, without a user. Produce requests wait for its look-ups. */
         REGISTRY(16),
-        /** The console or the schema registry, in the name of a user. */
+        /** The console, the schema registry or an operation, in the name of a user. */
         USER(32);
 
         private final int connectionsMax;

@@ -3,8 +3,8 @@ package io.millrace.network.frame;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.ApiRequest;
-import io.millrace.protocol.RegistryField;
 import io.millrace.protocol.RequestHeader;
+import io.millrace.protocol.operation.RegistryCall;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
@@ -12,13 +12,17 @@ import org.junit.jupiter.api.Test;
 class ResponseMemoryTest {
     private static final int MB = 1 << 20;
     private static final RequestHeader HEADER =
-            new RequestHeader(ApiKeys.INCREMENTAL_ALTER_CONFIGS, RegistryField.VERSION, RegistryField.VERSION, 0, "");
+            new RequestHeader(ApiKeys.INCREMENTAL_ALTER_CONFIGS, (short) 1, (short) 1, 0, "");
 
     private final ResponseMemory memory = new ResponseMemory(32 * MB);
 
     @Test
     void largeResponseOfTheRegistryDoesNotMultiplyTheEstimatesOfLargerRequests() {
-        var registry = new ApiRequest(HEADER, RegistryField.request(new RegistryField.Call("", "GET", "/", "")));
+        var registry = new ApiRequest(
+                HEADER,
+                RegistryCall.TYPE
+                        .call(new RegistryCall("", "GET", "/", ""), false)
+                        .request());
         ResponseMemory.Reservation export = memory.reservationForLarge(registry, 60);
         export.measured(MB);
         export.release();

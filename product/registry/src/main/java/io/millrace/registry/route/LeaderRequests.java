@@ -4,15 +4,12 @@ import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.protocol.ErrorMapping;
-import io.millrace.protocol.ForwardedUser;
-import io.millrace.protocol.RegistryField;
+import io.millrace.protocol.OperationTransport;
+import io.millrace.protocol.operation.RegistryCall;
 import io.millrace.security.acl.ClientAccess;
-import java.net.InetAddress;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * Sends registry requests to the leader on another broker. Each takes a connection, so only some of those of users are sent at a time, and
@@ -79,22 +76,12 @@ final class LeaderRequests {
     }
 
     private CompletableFuture<RegistryResponse> sendNow(int leader, ClientAccess user, RegistryRequest request) {
-        ForwardedUser forwarded = user.isBroker()
-                ? null
-                : new ForwardedUser(
-                        user.principal(),
-                        InetAddress.ofLiteral(user.host()),
-                        user.clientId().replace(' ', '_'));
-        var call = new RegistryField.Call(identity(user), request.method(), request.target(), request.body());
-        return peers.sendFor(
-                        forwarded,
-                        leader,
-                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                        RegistryField.VERSION,
-                        RegistryField.request(call),
-                        new IncrementalAlterConfigsResponseData())
-                .thenApply(response -> RegistryField.reply(response)
-                        .map(reply -> new RegistryResponse(reply.status(), reply.body()))
+        var call = new RegistryCall(identity(user), request.method(), request.target(), request.body());
+        OperationTransport transport = (key, version, message, response) ->
+                peers.sendFor(user.forwarded(), leader, key, version, message, response);
+        return transport
+                .find(RegistryCall.TYPE, call)
+                .thenApply(found -> found.map(reply -> new RegistryResponse(reply.status(), reply.body()))
                         .orElseGet(() -> RegistryErrors.unavailable("Broker " + leader + " leads "
                                 + InternalTopics.SCHEMAS + ", but its version has no schema registry. Upgrade it")));
     }

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
-import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.jspecify.annotations.Nullable;
@@ -47,13 +46,13 @@ public final class RegistryRouter {
 
     /** Sends a request to another broker, in the name of a user unless that is null. */
     public interface Peers {
-        CompletableFuture<IncrementalAlterConfigsResponseData> sendFor(
+        CompletableFuture<? extends ApiMessage> sendFor(
                 @Nullable ForwardedUser user,
                 int brokerId,
                 ApiKeys key,
                 short version,
                 ApiMessage request,
-                IncrementalAlterConfigsResponseData response);
+                ApiMessage response);
     }
 
     /**

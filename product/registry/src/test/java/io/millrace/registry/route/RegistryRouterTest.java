@@ -15,7 +15,9 @@ import io.millrace.metadata.MetadataLog.ImageListener;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.ForwardedUser;
-import io.millrace.protocol.RegistryField;
+import io.millrace.protocol.operation.OperationCall;
+import io.millrace.protocol.operation.OperationReply;
+import io.millrace.protocol.operation.RegistryCall;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
@@ -60,7 +62,9 @@ class RegistryRouterTest {
         }
 
         void answer(int status, String body) {
-            response.complete(RegistryField.response(new RegistryField.Reply(status, body)));
+            response.complete(
+                    OperationReply.of(RegistryCall.TYPE.response().encode(new RegistryCall.Reply(status, body)))
+                            .response());
         }
     }
 
@@ -238,7 +242,9 @@ class RegistryRouterTest {
             }
         };
         RegistryRouter.Peers peers = (user, broker, _, _, message, _) -> {
-            RegistryField.Call call = RegistryField.call(message).orElseThrow();
+            RegistryCall call = RegistryCall.TYPE
+                    .request()
+                    .decode(OperationCall.in(message).orElseThrow().body());
             Sent request = new Sent(broker, user, call.method() + ' ' + call.target(), new CompletableFuture<>());
             sent.add(request);
             return request.response();

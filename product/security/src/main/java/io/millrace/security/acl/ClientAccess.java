@@ -1,11 +1,14 @@
 package io.millrace.security.acl;
 
+import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.state.HeapSizes;
+import java.net.InetAddress;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
 
 /** What one client may do. Changed ACLs apply to the next question, also on open connections. Safe for any thread. */
 public final class ClientAccess {
@@ -42,6 +45,13 @@ public final class ClientAccess {
     /** Whether this is {@link #UNRESTRICTED}, with any client id. */
     public boolean isBroker() {
         return authorizer == UNRESTRICTED.authorizer;
+    }
+
+    /** This client for a request to another broker; null for the broker itself. */
+    public @Nullable ForwardedUser forwarded() {
+        return isBroker()
+                ? null
+                : new ForwardedUser(principal, InetAddress.ofLiteral(host), clientId.replace(' ', '_'));
     }
 
     public String host() {

@@ -1,6 +1,5 @@
 package io.millrace.server.console;
 
-import io.millrace.monitoring.api.MaintenanceHandler;
 import io.millrace.server.BrokerServer;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
@@ -22,8 +21,8 @@ class ConsoleMaintenanceTest {
                         "bootstrap.servers",
                         "127.0.0.1:"
                                 + broker.addresses().values().iterator().next().getPort()))) {
-            var start = new ConfigResource(
-                    ConfigResource.Type.TOPIC, MaintenanceHandler.resourceName(broker.brokerId(), true));
+            var start =
+                    new ConfigResource(ConfigResource.Type.TOPIC, "millrace:maintenance:start:" + broker.brokerId());
             admin.incrementalAlterConfigs(Map.of(start, List.of())).all().get();
 
             ConsoleClient console = ConsoleClient.of(http, "http", broker);

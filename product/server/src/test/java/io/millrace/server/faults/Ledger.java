@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.activity.ActivityQuery;
-import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.DamageRow;
+import io.millrace.broker.activity.ReportOperation;
 import io.millrace.broker.activity.UnknownLogRow;
+import io.millrace.broker.activity.VerifyOperation;
 import io.millrace.broker.activity.VerifyRow;
-import io.millrace.monitoring.api.UnknownTopicHandler;
+import io.millrace.broker.admin.AdoptOperation;
+import io.millrace.broker.admin.DiscardOperation;
+import io.millrace.protocol.operation.OperationClient;
 import io.millrace.server.BrokerServer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -26,7 +27,6 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.jspecify.annotations.Nullable;
@@ -56,6 +56,7 @@ final class Ledger implements AutoCloseable {
 
     private final Map<String, Object> config;
     private final Admin admin;
+    private final OperationClient operations;
 
     Ledger(BrokerServer broker) {
         config = Map.of(
@@ -72,6 +73,7 @@ final class Ledger implements AutoCloseable {
                 "enable.metrics.push",
                 false);
         admin = Admin.create(config);
+        operations = broker.operations().asBroker();
     }
 
     static int port(BrokerServer broker) {
@@ -182,23 +184,15 @@ final class Ledger implements AutoCloseable {
 
     /** Checks all logs as {@code millrace cluster verify} does. */
     List<DamageRow> damage() throws Exception {
-        String check = new VerifyRow.Request(1, Integer.MAX_VALUE, "").argument();
+        var check = new VerifyOperation.Request(1, Integer.MAX_VALUE, "");
         await().atMost(TIMEOUT)
-                .until(() -> report(ActivityQuery.Subject.VERIFY, check, VerifyRow.class).stream()
+                .until(() -> operations.call(VerifyOperation.Target.LOGS.type(), check).rows().stream()
                         .allMatch(VerifyRow::finished));
         return report(ActivityQuery.Subject.DAMAGE, "", DamageRow.class);
     }
 
     <R extends Record> List<R> report(ActivityQuery.Subject subject, String argument, Class<R> type) throws Exception {
-        var resource = new ConfigResource(
-                ConfigResource.Type.TOPIC, new ActivityQuery(false, subject, argument).resourceName());
-        Map<String, String> entries = new HashMap<>();
-        admin.describeConfigs(List.of(resource))
-                .all()
-                .get()
-                .values()
-                .forEach(found -> found.entries().forEach(entry -> entries.put(entry.name(), entry.value())));
-        return ActivityReport.parse(type, entries).rows();
+        return ReportOperation.read(operations, subject, argument, type).rows();
     }
 
     List<UnknownLogRow> unknownLogs() throws Exception {
@@ -208,15 +202,16 @@ final class Ledger implements AutoCloseable {
     void adoptAll() throws Exception {
         for (String id :
                 unknownLogs().stream().map(UnknownLogRow::topicId).distinct().toList()) {
-            send(UnknownTopicHandler.adopt(id, "", 0, false));
+            adopt(id, "", 0);
         }
     }
 
-    void send(String action) throws Exception {
-        var operation = new AlterConfigOp(new ConfigEntry(UnknownTopicHandler.KEY, action), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.BROKER, "0"), List.of(operation)))
-                .all()
-                .get();
+    void adopt(String topicId, String name, int partitions) {
+        operations.call(AdoptOperation.TYPE, new AdoptOperation.Request(topicId, name, partitions, false));
+    }
+
+    void discard(String topicId) {
+        operations.call(DiscardOperation.TYPE, new DiscardOperation.Request(0, topicId));
     }
 
     @Override

@@ -13,7 +13,6 @@ import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.local.LocalMetadataLog;
 import io.millrace.metadata.witness.StandaloneRecovery;
-import io.millrace.monitoring.api.UnknownTopicHandler;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
@@ -162,10 +161,9 @@ class SingleBrokerFaultsTest {
                 Ledger ledger = new Ledger(broker)) {
             String early = ledger.unknownLogs().getFirst().topicId();
             String late = ledger.unknownLogs().getLast().topicId();
-            assertThatThrownBy(() -> ledger.send(UnknownTopicHandler.adopt(late, "", 0, false)))
-                    .hasCauseInstanceOf(TopicExistsException.class);
-            ledger.send(UnknownTopicHandler.adopt(late, "old", 3, false));
-            ledger.send(UnknownTopicHandler.discard(early));
+            assertThatThrownBy(() -> ledger.adopt(late, "", 0)).isInstanceOf(TopicExistsException.class);
+            ledger.adopt(late, "old", 3);
+            ledger.discard(early);
 
             assertThat(ledger.unknownLogs()).isEmpty();
             ledger.assertRecords(new TopicPartition("old", 0), Ledger.RECORDS);

@@ -11,11 +11,9 @@ import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.protocol.ShareCountsField;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.TopicPartition;
@@ -33,18 +31,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * DescribeShareGroupOffsets, versions 0 and 1 (KIP-932, KIP-1226): returns where share groups are in their partitions,
- * and how many records wait for them. Partitions without state have no offset, which is not an error. Adds a
- * {@link ShareCountsField} on request.
+ * and how many records wait for them. Partitions without state have no offset, which is not an error.
  */
 public final class DescribeShareGroupOffsetsHandler implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
     private static final long UNKNOWN_LAG = -1;
 
     private final ShareGroupOffsets offsets;
-    private final ShareRequests requests;
 
-    public DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets, ShareRequests requests) {
+    public DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets) {
         this.offsets = offsets;
-        this.requests = requests;
     }
 
     @Override
@@ -94,12 +89,8 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                 .setPartitions(topic.partitions());
     }
 
-    /**
-     * The state of one partition; that of an unknown topic is {@link ShareState#NONE}.
-     *
-     * @param locked empty unless the client has asked for counts and this broker leads the partition
-     */
-    private record Found(TopicPartition partition, ShareStateResult result, OptionalLong locked) {
+    /** The state of one partition; that of an unknown topic is {@link ShareState#NONE}. */
+    private record Found(TopicPartition partition, ShareStateResult result) {
         /** Whether the number of waiting records can be computed. */
         boolean hasLag() {
             return result.error() == Errors.NONE
@@ -111,7 +102,6 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
     private CompletableFuture<DescribeShareGroupOffsetsResponseGroup> describe(
             DescribeShareGroupOffsetsRequestGroup group, List<DescribeShareGroupOffsetsRequestTopic> topics) {
         String groupId = group.groupId();
-        boolean withCounts = ShareCountsField.isRequested(group);
         ClusterImage image = offsets.image().get();
         List<CompletableFuture<Found>> reads = new ArrayList<>();
         for (DescribeShareGroupOffsetsRequestTopic topic : topics) {
@@ -120,9 +110,9 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                 TopicPartition partition = new TopicPartition(topic.topicName(), index);
                 reads.add(
                         known == null
-                                ? CompletableFuture.completedFuture(new Found(
-                                        partition, ShareStateResult.of(ShareState.NONE), OptionalLong.empty()))
-                                : read(partition, new SharePartitionKey(groupId, known.id(), index), withCounts));
+                                ? CompletableFuture.completedFuture(
+                                        new Found(partition, ShareStateResult.of(ShareState.NONE)))
+                                : read(partition, new SharePartitionKey(groupId, known.id(), index)));
             }
         }
         return Futures.collect(reads)
@@ -134,13 +124,10 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
                         .thenApply(latest -> response(groupId, image, topics, found, latest)));
     }
 
-    private CompletableFuture<Found> read(TopicPartition partition, SharePartitionKey key, boolean withCounts) {
-        CompletableFuture<OptionalLong> locked = withCounts && requests.led(key).error() == Errors.NONE
-                ? requests.partitions().lockedCount(key).thenApply(OptionalLong::of)
-                : CompletableFuture.completedFuture(OptionalLong.empty());
+    private CompletableFuture<Found> read(TopicPartition partition, SharePartitionKey key) {
         return offsets.states()
                 .submit(new ShareStateRequest.Summarize(key))
-                .thenCombine(locked, (result, count) -> new Found(partition, result, count));
+                .thenApply(result -> new Found(partition, result));
     }
 
     private static DescribeShareGroupOffsetsResponseGroup response(
@@ -175,10 +162,6 @@ public final class DescribeShareGroupOffsetsHandler implements ApiHandler<Descri
         }
         ShareState state = found.result().state();
         long lag = latest == null ? UNKNOWN_LAG : latest.offset() - state.startOffset() - state.finishedCount();
-        if (latest != null && found.locked().isPresent()) {
-            long locked = found.locked().getAsLong();
-            new ShareCountsField(locked, state.finishedCount(), Math.max(0, lag - locked)).addTo(response);
-        }
         return response.setStartOffset(state.startOffset())
                 .setLeaderEpoch(state.leaderEpoch())
                 .setLag(lag);

@@ -112,7 +112,7 @@ public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequest
             return CompletableFuture.completedFuture(result(
                     existing.name(),
                     existing.id(),
-                    new ApiError(Errors.THROTTLING_QUOTA_EXCEEDED, PartitionChangeQuota.MESSAGE)));
+                    new ApiError(Errors.THROTTLING_QUOTA_EXCEEDED, PartitionLimits.QUOTA_MESSAGE)));
         }
         return CommandResults.submit(
                         metadata,

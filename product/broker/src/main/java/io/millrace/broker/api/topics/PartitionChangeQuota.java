@@ -16,12 +16,11 @@ import org.apache.kafka.common.protocol.Errors;
  * @param firstStrictVersion first version whose clients know the error
  */
 record PartitionChangeQuota(RequestContext context, int firstStrictVersion) {
-    static final String MESSAGE = "The quota controller_mutation_rate has been exceeded. Try again later.";
 
     /** Refuses an accepted change if the quota is exceeded. */
     TopicPlan apply(TopicPlan plan) {
         return plan instanceof Planned(MetadataCommand command) && !allows(partitions(command))
-                ? new Refused(Errors.THROTTLING_QUOTA_EXCEEDED, MESSAGE)
+                ? new Refused(Errors.THROTTLING_QUOTA_EXCEEDED, PartitionLimits.QUOTA_MESSAGE)
                 : plan;
     }
 

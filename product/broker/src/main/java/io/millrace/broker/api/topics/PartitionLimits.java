@@ -6,7 +6,9 @@ import java.util.Optional;
 /** Limits the number of partitions that one request can create, and that a cluster can have. */
 public final class PartitionLimits {
     /** Kafka's limit. */
-    static final int PER_REQUEST = 10_000;
+    public static final int PER_REQUEST = 10_000;
+
+    public static final String QUOTA_MESSAGE = "The quota controller_mutation_rate has been exceeded. Try again later.";
 
     static final int PER_CLUSTER = 200_000;
 

@@ -1,4 +1,4 @@
-package io.millrace.broker.unknown;
+package io.millrace.broker.admin;
 
 import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.broker.api.topics.PartitionLimits;

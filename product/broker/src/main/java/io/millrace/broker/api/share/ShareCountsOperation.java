@@ -1,0 +1,90 @@
+package io.millrace.broker.api.share;
+
+import io.millrace.broker.api.Futures;
+import io.millrace.broker.operation.Operation;
+import io.millrace.broker.operation.OperationContext;
+import io.millrace.broker.operation.Permission;
+import io.millrace.broker.operation.Place;
+import io.millrace.broker.share.LatestOffsets;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.ShareState;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.operation.ShareCounts;
+import io.millrace.protocol.operation.ShareCounts.Request;
+import io.millrace.protocol.operation.ShareCounts.Row;
+import io.millrace.replication.partition.Partition;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Counts the locked, delivered and waiting records of a share group. Each broker answers for the partitions that it leads. */
+public record ShareCountsOperation(ShareStateStore states, ShareRequests requests, LatestOffsets ends)
+        implements Operation<Request, ShareCounts> {
+    @Override
+    public OperationType<Request, ShareCounts> type() {
+        return ShareCounts.TYPE;
+    }
+
+    @Override
+    public Permission permission() {
+        return Permission.PER_RESOURCE;
+    }
+
+    @Override
+    public void authorize(OperationContext context, Request request) {
+        context.requireOnGroup(AclOperation.DESCRIBE, request.group());
+        request.partitions().forEach(id -> context.requireOnTopic(AclOperation.DESCRIBE, id.topic()));
+    }
+
+    @Override
+    public Place<ShareCounts> place(OperationContext context, Request request) {
+        return new Place.AllBrokers<>((parts, missing) -> new ShareCounts(
+                parts.stream().flatMap(part -> part.rows().stream()).toList(), missing));
+    }
+
+    @Override
+    public List<String> audited(Request request) {
+        return List.of();
+    }
+
+    @Override
+    public CompletableFuture<ShareCounts> run(OperationContext context, Request request) {
+        List<TopicIdPartition> led = request.partitions().stream()
+                .distinct()
+                .map(id -> requests.replicas().partition(id.topic(), id.partition()))
+                .filter(Objects::nonNull)
+                .filter(partition -> partition.check(-1) == Errors.NONE)
+                .map(Partition::id)
+                .toList();
+        return ends.of(led.stream().map(TopicIdPartition::topicPartition).toList())
+                .thenCompose(latest -> Futures.collect(led.stream()
+                        .map(id -> count(request.group(), id, Objects.requireNonNull(latest.get(id.topicPartition()))))
+                        .toList()))
+                .thenApply(rows ->
+                        new ShareCounts(rows.stream().flatMap(Optional::stream).toList(), List.of()));
+    }
+
+    private CompletableFuture<Optional<Row>> count(String group, TopicIdPartition id, LatestOffsets.Latest end) {
+        var key = new SharePartitionKey(group, id.topicId(), id.partition());
+        return states.submit(new ShareStateRequest.Summarize(key))
+                .thenCombine(requests.partitions().lockedCount(key), (result, locked) -> {
+                    ShareState state = result.state();
+                    if (end.error() != Errors.NONE
+                            || result.error() != Errors.NONE
+                            || state.startOffset() == ShareState.NO_OFFSET
+                            || state.finishedCount() < 0) {
+                        return Optional.empty();
+                    }
+                    long waiting = end.offset() - state.startOffset() - state.finishedCount() - locked;
+                    return Optional.of(new Row(
+                            id.topicPartition(),
+                            new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting))));
+                });
+    }
+}

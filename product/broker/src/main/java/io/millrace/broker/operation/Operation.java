@@ -1,0 +1,37 @@
+package io.millrace.broker.operation;
+
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.protocol.operation.OperationType;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Something that Millrace can do, and for which Kafka's protocol has no request. {@link OperationDispatcher} calls the methods in the order
+ * of their declaration. They may block, and report a refusal with the exception of a Kafka error code.
+ *
+ * @param <Q> the request
+ * @param <R> the response
+ */
+public interface Operation<Q, R> {
+    OperationType<Q, R> type();
+
+    /** The permission that every call needs. It is checked before the request is decoded. */
+    Permission permission();
+
+    /** Requires the permissions on the topics or groups that a request names. */
+    default void authorize(OperationContext context, Q request) {}
+
+    default int featureLevel() {
+        return FeatureLevel.SINGLE_NODE;
+    }
+
+    default Place<R> place(OperationContext context, Q request) {
+        return new Place.Here<>();
+    }
+
+    /** The resources that the request changes, such as {@code topic orders}. Each gets a line in the audit log. Empty for a read. */
+    List<String> audited(Q request);
+
+    CompletableFuture<R> run(OperationContext context, Q request) throws IOException;
+}

@@ -1,0 +1,114 @@
+package io.millrace.migration.records;
+
+import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.RequestRetries;
+import io.millrace.protocol.OperationTransport;
+import io.millrace.protocol.operation.OperationCall;
+import io.millrace.protocol.operation.OperationClient;
+import io.millrace.protocol.operation.OperationReply;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ForwardingAdmin;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.NotControllerException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
+import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
+import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
+import org.jspecify.annotations.Nullable;
+
+/** Kafka's admin client, which can also call Millrace's operations, with the same login. Safe for any thread. */
+public final class ClusterAdmin extends ForwardingAdmin implements OperationClient {
+    private final RequestClients clients;
+
+    /** The broker that has answered last. */
+    private volatile @Nullable Node broker;
+
+    public ClusterAdmin(Map<String, Object> properties) {
+        super(properties);
+        this.clients = new RequestClients(properties);
+    }
+
+    /** @param admin that of a command, which is always of this class */
+    public static OperationClient operations(Admin admin) {
+        return (ClusterAdmin) admin;
+    }
+
+    /** Like Kafka's requests, a call is repeated after a lost connection, and while the controller changes. */
+    @Override
+    public Optional<OperationReply> exchange(OperationCall call) {
+        return RequestRetries.call(Duration.ofMillis(clients.timeoutMs()), () -> {
+            Node node = Objects.requireNonNullElseGet(broker, () -> clients.connectToAny(brokers()));
+            broker = null;
+            Optional<OperationReply> reply = at(node).exchange(call);
+            if (reply.isPresent() && reply.get().error() == Errors.NOT_CONTROLLER) {
+                throw new NotControllerException(reply.get().errorMessage());
+            }
+            broker = node;
+            return reply;
+        });
+    }
+
+    /** A client that sends each call once, to this broker. */
+    public OperationClient at(Node node) {
+        OperationTransport transport = (_, _, request, _) ->
+                CompletableFuture.completedFuture(send(node, request).data());
+        return call -> {
+            try {
+                return transport.exchange(call).join();
+            } catch (UnsupportedVersionException kafkaWithoutTaggedFields) {
+                return Optional.empty();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof RuntimeException cause ? cause : e;
+            }
+        };
+    }
+
+    private AbstractResponse send(Node node, ApiMessage request) {
+        return switch (request) {
+            case IncrementalAlterConfigsRequestData alter ->
+                clients.send(addressee(alter).orElse(node), new IncrementalAlterConfigsRequest.Builder(alter));
+            case DescribeConfigsRequestData describe ->
+                clients.send(node, new DescribeConfigsRequest.Builder(describe));
+            default ->
+                clients.send(node, new DescribeShareGroupOffsetsRequest.Builder((DescribeShareGroupOffsetsRequestData)
+                        request));
+        };
+    }
+
+    /** Brokers before version 1.0 do not pass a request to the broker that it names. */
+    private Optional<Node> addressee(IncrementalAlterConfigsRequestData request) {
+        return request.resources().stream()
+                .filter(resource -> resource.resourceType() == ConfigResource.Type.BROKER.id())
+                .flatMap(resource ->
+                        brokers().stream().filter(node -> node.idString().equals(resource.resourceName())))
+                .findFirst();
+    }
+
+    private Collection<Node> brokers() {
+        return AdminResponses.await(describeCluster().nodes());
+    }
+
+    RequestClients clients() {
+        return clients;
+    }
+
+    @Override
+    public void close(Duration timeout) {
+        clients.close();
+        super.close(timeout);
+    }
+}

@@ -1,0 +1,31 @@
+package io.millrace.protocol.operation;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+
+/**
+ * Counts of the records from the start offsets of a share group on. Only the leader of a partition knows its locks.
+ *
+ * @param missingBrokers those that did not answer
+ */
+public record ShareCounts(List<Row> rows, List<Integer> missingBrokers) {
+    public static final OperationType<Request, ShareCounts> TYPE =
+            OperationType.json("CountShareRecords", Request.class, ShareCounts.class);
+
+    public record Request(String group, List<TopicPartition> partitions) {}
+
+    public record Row(TopicPartition partition, Counts counts) {}
+
+    /**
+     * @param locked a member is processing them
+     * @param delivered accepted or given up, while an earlier record is not
+     * @param waiting no member has them
+     */
+    public record Counts(long locked, long delivered, long waiting) {}
+
+    public Map<TopicPartition, Counts> byPartition() {
+        return rows.stream().collect(Collectors.toMap(Row::partition, Row::counts, (one, _) -> one));
+    }
+}

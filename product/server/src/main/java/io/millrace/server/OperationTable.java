@@ -1,0 +1,57 @@
+package io.millrace.server;
+
+import io.millrace.broker.activity.BrokerActivity;
+import io.millrace.broker.activity.VerifyOperation;
+import io.millrace.broker.admin.AdoptOperation;
+import io.millrace.broker.admin.DiscardOperation;
+import io.millrace.broker.admin.FreeTopicOperation;
+import io.millrace.broker.admin.GiveUpOperation;
+import io.millrace.broker.admin.MaintenanceOperation;
+import io.millrace.broker.admin.PinOperation;
+import io.millrace.broker.admin.UndeleteOperation;
+import io.millrace.broker.api.share.ShareCountsOperation;
+import io.millrace.broker.operation.Operation;
+import io.millrace.broker.operation.OperationDispatcher;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.registry.route.RegistryOperation;
+import io.millrace.server.StartupStages.Brokers;
+import io.millrace.server.StartupStages.Extensions;
+import io.millrace.server.StartupStages.Metadata;
+import io.millrace.server.settings.HandlerSettings;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Lists Millrace's own operations, and gives each the parts of the broker that it uses. */
+final class OperationTable {
+    private OperationTable() {}
+
+    static OperationDispatcher dispatcher(
+            BrokerConfig config, Metadata metadata, Brokers brokers, Extensions extensions) {
+        MetadataLog log = metadata.log();
+        HandlerSettings settings = HandlerSettings.of(config.values());
+        BrokerActivity activity = extensions.activity().local();
+        ShareGroups shares = extensions.shares();
+        List<Operation<?, ?>> all = new ArrayList<>();
+        all.add(new AdoptOperation(log, settings.topicDefaults()));
+        all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));
+        all.add(new FreeTopicOperation(log, settings.deleteTopics()));
+        all.add(new GiveUpOperation(brokers.replication()));
+        all.add(new MaintenanceOperation(log));
+        all.add(new PinOperation(log));
+        all.add(new RegistryOperation(extensions.registry()));
+        all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
+        all.add(new UndeleteOperation(log));
+        for (VerifyOperation.Target target : VerifyOperation.Target.values()) {
+            all.add(new VerifyOperation(activity, target));
+        }
+        all.addAll(extensions.activity().reports());
+        all.addAll(extensions.restorePoints());
+        return new OperationDispatcher(
+                metadata.brokerId(),
+                log,
+                metadata.node()::controllerId,
+                brokers.connections()::operations,
+                activity.history(),
+                OperationDispatcher.byName(all));
+    }
+}

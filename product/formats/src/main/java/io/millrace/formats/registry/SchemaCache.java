@@ -23,6 +23,14 @@ public final class SchemaCache {
     static final int ENTRY_WEIGHT = 200;
     static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
+    /** Saves each request of a search from parsing the same schemas. The key is the text, which only the registry gives to a user. */
+    private static final Cache<SchemaText, ParsedSchema> PARSED = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .softValues()
+            .maximumWeight(WEIGHT_MAX)
+            .<SchemaText, ParsedSchema>weigher((text, _) -> Math.toIntExact(ENTRY_WEIGHT + text.characters()))
+            .build();
+
     private final RegistryClient client;
     private final LongSupplier nanoTime;
 
@@ -77,7 +85,12 @@ public final class SchemaCache {
                 return keep(id, entry(null, null, 0));
             }
             SchemaText text = client.withImports(source.get());
-            return keep(id, entry(SchemaParser.parse(text), null, text.characters()));
+            ParsedSchema parsed = PARSED.getIfPresent(text);
+            if (parsed == null) {
+                parsed = SchemaParser.parse(text);
+                PARSED.put(text, parsed);
+            }
+            return keep(id, entry(parsed, null, text.characters()));
         } catch (InvalidSchemaException | IOException e) {
             Entry failed = entry(null, e, String.valueOf(e.getMessage()).length());
             if (e instanceof InvalidSchemaException

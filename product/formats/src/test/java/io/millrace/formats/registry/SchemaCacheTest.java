@@ -27,6 +27,14 @@ class SchemaCacheTest {
     }
 
     @Test
+    void cachesShareParsedSchemasButEachAsksTheRegistry() throws Exception {
+        ParsedSchema first = find(1).orElseThrow();
+        assertThat(new SchemaCache(registry.client()).find(new SchemaId.Numeric(1)))
+                .containsSame(first);
+        assertThat(registry.requests).hasSize(2);
+    }
+
+    @Test
     void asksAgainForAnUnknownIdOnlyAfterSomeTime() throws Exception {
         assertThat(find(1)).isPresent();
         assertThat(find(2)).isEmpty();

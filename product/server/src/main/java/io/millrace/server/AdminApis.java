@@ -1,8 +1,10 @@
 package io.millrace.server;
 
+import io.millrace.broker.access.AccessGuard;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.OfflineReplicas;
+import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.acls.CreateAclsHandler;
 import io.millrace.broker.api.acls.DeleteAclsHandler;
 import io.millrace.broker.api.acls.DescribeAclsHandler;
@@ -11,6 +13,8 @@ import io.millrace.broker.api.cluster.AlterReplicaLogDirsHandler;
 import io.millrace.broker.api.cluster.DescribeClusterHandler;
 import io.millrace.broker.api.cluster.DescribeLogDirsHandler;
 import io.millrace.broker.api.cluster.DescribeQuorumHandler;
+import io.millrace.broker.api.cluster.FeatureGate;
+import io.millrace.broker.api.cluster.OperationHandler;
 import io.millrace.broker.api.cluster.RemoveRaftVoterHandler;
 import io.millrace.broker.api.cluster.UnregisterBrokerHandler;
 import io.millrace.broker.api.cluster.UnregisterControllerHandler;
@@ -52,6 +56,8 @@ import io.millrace.broker.api.users.AlterUserScramCredentialsHandler;
 import io.millrace.broker.api.users.DescribeUserScramCredentialsHandler;
 import io.millrace.broker.api.users.SaslAuthenticateHandler;
 import io.millrace.broker.api.users.SaslHandshakeHandler;
+import io.millrace.broker.changes.AuditedRequests;
+import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.broker.topics.AutoTopics;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.verification.LocalMarkerWriter;
@@ -59,6 +65,7 @@ import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.coordinator.ShardElectionListener;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.ConfigChangePlanner;
 import io.millrace.metadata.config.EffectiveConfig;
@@ -219,5 +226,14 @@ public final class AdminApis {
                 new WriteTxnMarkersHandler(components.replicas(), new LocalMarkerWriter(components.groups())),
                 new TxnOffsetCommitHandler(
                         components.metadata(), components.replicas(), components.groups(), verifier));
+    }
+
+    /** Puts feature checks, ACLs and the audit before Kafka's requests, and adds Millrace's operations. */
+    static RequestDispatcher dispatcher(
+            List<ApiHandler<?>> handlers, EffectiveConfig config, OperationDispatcher operations) {
+        Supplier<ClusterImage> image = operations.metadata()::image;
+        var guarded = AccessGuard.before(FeatureGate.before(handlers, image), image, config::autoCreatesTopics);
+        var audited = AuditedRequests.before(guarded, operations.history(), image);
+        return new RequestDispatcher(OperationHandler.before(audited, operations));
     }
 }

@@ -1,14 +1,11 @@
 package io.millrace.server;
 
-import io.millrace.broker.access.AccessGuard;
 import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.admin.AdoptOperation;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.cluster.ApiVersionsHandler;
-import io.millrace.broker.api.cluster.FeatureGate;
-import io.millrace.broker.api.cluster.OperationHandler;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.NodeSettings;
@@ -34,7 +31,6 @@ import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
-import io.millrace.monitoring.api.ChangeRecorder;
 import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkConfig;
@@ -440,12 +436,7 @@ final class BrokerStartup {
                 AdminApis.telemetry(metadata.log(), values.intValue(BrokerConfigs.TELEMETRY_MAX_BYTES), pushedMetrics));
         handlers.addAll(AdminApis.quorum(metadata.log(), metadata.node()::quorum));
         handlers.add(new ApiVersionsHandler(metadata.brokerId(), List.copyOf(handlers), metadata.log()::image));
-        List<ApiHandler<?>> guarded = AccessGuard.before(
-                FeatureGate.before(handlers, metadata.log()::image),
-                metadata.log()::image,
-                metadata.config()::autoCreatesTopics);
-        guarded = ChangeRecorder.before(guarded, extensions.activity().local().history(), metadata.log()::image);
-        RequestDispatcher dispatcher = new RequestDispatcher(OperationHandler.before(guarded, operations));
+        RequestDispatcher dispatcher = AdminApis.dispatcher(handlers, metadata.config(), operations);
         AdoptOperation.adoptInternalTopics(
                 operations.asBroker(), metadata.log().image(), storage.logDirs().replicas());
         brokers.local().serve(dispatcher);

@@ -3,7 +3,6 @@ package io.millrace.broker.access;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
-import io.millrace.broker.audit.AuditedChanges;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.security.acl.ClientAccess;
 import java.util.Collection;
@@ -29,16 +28,6 @@ public final class AccessGuard<Q extends ApiMessage> extends ForwardingHandler<Q
      */
     private static final Set<ApiKeys> BETWEEN_BROKERS =
             Set.of(ApiKeys.LIST_TRANSACTIONS, ApiKeys.DESCRIBE_TRANSACTIONS, ApiKeys.WRITE_TXN_MARKERS);
-
-    private static final Set<ApiKeys> AUDITED = Set.of(
-            ApiKeys.CREATE_TOPICS,
-            ApiKeys.DELETE_TOPICS,
-            ApiKeys.CREATE_PARTITIONS,
-            ApiKeys.ALTER_CONFIGS,
-            ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-            ApiKeys.ALTER_USER_SCRAM_CREDENTIALS,
-            ApiKeys.CREATE_ACLS,
-            ApiKeys.DELETE_ACLS);
 
     private final AccessRule<ApiMessage, ApiMessage> rule;
     private final Supplier<ClusterImage> image;
@@ -72,15 +61,6 @@ public final class AccessGuard<Q extends ApiMessage> extends ForwardingHandler<Q
 
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
-        return AUDITED.contains(key())
-                ? restricted(context, request).thenApply(response -> {
-                    AuditedChanges.log(context, key(), request, response);
-                    return response;
-                })
-                : restricted(context, request);
-    }
-
-    private CompletionStage<? extends @Nullable ApiMessage> restricted(RequestContext context, Q request) {
         ClientAccess access = context.access();
         if (access.isUnrestricted() || (context.mayBeBroker() && BETWEEN_BROKERS.contains(key()))) {
             return handler.handle(context, request);

@@ -46,7 +46,7 @@ public final class RecordJson {
             double.class,
             Double::valueOf,
             boolean.class,
-            Boolean::valueOf);
+            RecordJson::bool);
 
     private record Shape(List<RecordComponent> components, Constructor<?> constructor) {}
 
@@ -192,6 +192,14 @@ public final class RecordJson {
                 yield new TopicPartition(name.topic(), name.partition());
             }
             default -> ((Class<?>) type).cast(tree == null ? "" : tree);
+        };
+    }
+
+    private static boolean bool(String text) {
+        return switch (text) {
+            case "true" -> true;
+            case "false", "0" -> false;
+            default -> throw new IllegalArgumentException("Expected true or false");
         };
     }
 

@@ -20,6 +20,9 @@ import org.slf4j.LoggerFactory;
 public final class AuditLogging {
     private static final int FILES = 10;
 
+    /** One request can change 10,000 topics. Lines that do not fit are lost. */
+    private static final int QUEUED_LINES_MAX = 16_384;
+
     private AuditLogging() {}
 
     /** @param settings empty if there is to be no audit log */
@@ -40,6 +43,7 @@ public final class AuditLogging {
         var appender = new AsyncAppender();
         appender.setContext(context);
         appender.setNeverBlock(true);
+        appender.setQueueSize(QUEUED_LINES_MAX);
         appender.setDiscardingThreshold(0);
         appender.addAppender(new AppenderOnFirstEvent(context, () -> file(context, settings)));
         appender.start();

@@ -1,4 +1,4 @@
-package io.millrace.monitoring.api;
+package io.millrace.broker.changes;
 
 import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.metadata.ClusterImage;

@@ -1,36 +1,58 @@
-package io.millrace.monitoring.api;
+package io.millrace.broker.changes;
 
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AddRaftVoterRequestData;
+import org.apache.kafka.common.message.AddRaftVoterResponseData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsResponseData;
+import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
+import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
+import org.apache.kafka.common.message.ElectLeadersResponseData;
+import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
+import org.apache.kafka.common.message.OffsetDeleteRequestData;
+import org.apache.kafka.common.message.OffsetDeleteResponseData;
+import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
+import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
+import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
+import org.apache.kafka.common.message.UnregisterBrokerRequestData;
+import org.apache.kafka.common.message.UnregisterBrokerResponseData;
+import org.apache.kafka.common.message.UnregisterControllerRequestData;
+import org.apache.kafka.common.message.UnregisterControllerResponseData;
+import org.apache.kafka.common.message.UpdateFeaturesRequestData;
+import org.apache.kafka.common.message.UpdateFeaturesResponseData;
+import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -41,30 +63,49 @@ import org.pcollections.HashTreePMap;
 
 /**
  * Puts into words what a request has changed. The response names the resources, and the images before and after it have
- * their values, so that a dry run or a repeated setting is no change.
+ * their values, so that a repeated setting is not in the history. For one request.
  */
-record RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
+final class RequestedChanges {
     private static final String TOPIC = "topic";
     private static final String DELETED = "deleted";
 
+    private final ClusterImage before;
+    private final ClusterImage after;
+    private final Sink sink;
+    private final Set<Audited> audited = new LinkedHashSet<>();
+
+    /** A line of the audit log. */
+    record Audited(String resource, Errors error) {}
+
+    /** Receives the successful changes for the history. */
     @FunctionalInterface
     interface Sink {
         void changed(String kind, String name, String change);
     }
 
-    void describe(ApiMessage request, ApiMessage response) {
+    RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
+        this.before = before;
+        this.after = after;
+        this.sink = sink;
+    }
+
+    Set<Audited> describe(ApiMessage request, ApiMessage response) {
         switch (response) {
             case CreateTopicsResponseData data -> data.topics().forEach(each -> topic(each.errorCode(), each.name()));
             case CreatePartitionsResponseData data ->
                 data.results().forEach(each -> topic(each.errorCode(), each.name()));
             case DeleteTopicsResponseData data ->
-                data.responses().forEach(each -> add(each.errorCode(), TOPIC, each.name(), DELETED));
+                data.responses()
+                        .forEach(each -> add(
+                                each.errorCode(),
+                                TOPIC,
+                                Objects.toString(each.name(), each.topicId().toString()),
+                                DELETED));
             case DeleteGroupsResponseData data ->
                 data.results().forEach(each -> add(each.errorCode(), "group", each.groupId(), DELETED));
-            case OffsetCommitResponseData data ->
-                new RequestedResets(before, sink).describe((OffsetCommitRequestData) request, data);
+            case OffsetCommitResponseData data -> resets().describe((OffsetCommitRequestData) request, data);
             case AlterShareGroupOffsetsResponseData data ->
-                new RequestedResets(before, sink).describe((AlterShareGroupOffsetsRequestData) request, data);
+                resets().describe((AlterShareGroupOffsetsRequestData) request, data);
             case DeleteRecordsResponseData data -> data.topics().forEach(this::purge);
             case AlterConfigsResponseData data ->
                 data.responses().forEach(each -> config(each.errorCode(), each.resourceType(), each.resourceName()));
@@ -79,18 +120,84 @@ record RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
             case DeleteAclsResponseData data ->
                 data.filterResults().stream()
                         .flatMap(filter -> filter.matchingAcls().stream())
-                        .filter(acl -> isOk(acl.errorCode()))
-                        .forEach(acl -> acl(DeleteAclsResponse.aclBinding(acl), "removed: "));
+                        .forEach(acl -> acl(acl.errorCode(), DeleteAclsResponse.aclBinding(acl), "removed: "));
+            default -> auditOnly(request, response);
+        }
+        return audited;
+    }
+
+    private void auditOnly(ApiMessage request, ApiMessage response) {
+        switch (response) {
+            case ElectLeadersResponseData data ->
+                data.replicaElectionResults()
+                        .forEach(topic -> topic.partitionResult()
+                                .forEach(each -> audit(each.errorCode(), "topic " + topic.topic())));
+            case AlterReplicaLogDirsResponseData data ->
+                data.results()
+                        .forEach(topic -> topic.partitions()
+                                .forEach(each -> audit(each.errorCode(), "topic " + topic.topicName())));
+            case WriteTxnMarkersResponseData data ->
+                data.markers().stream()
+                        .flatMap(marker -> marker.topics().stream())
+                        .forEach(topic ->
+                                topic.partitions().forEach(each -> audit(each.errorCode(), "topic " + topic.name())));
+            case OffsetDeleteResponseData data ->
+                auditParts(
+                        data.errorCode(),
+                        data.topics().stream()
+                                .flatMap(topic -> topic.partitions().stream())
+                                .map(each -> each.errorCode()),
+                        "group " + ((OffsetDeleteRequestData) request).groupId());
+            case DeleteShareGroupOffsetsResponseData data ->
+                auditParts(
+                        data.errorCode(),
+                        data.responses().stream().map(each -> each.errorCode()),
+                        "group " + ((DeleteShareGroupOffsetsRequestData) request).groupId());
+            case UpdateFeaturesResponseData data ->
+                ((UpdateFeaturesRequestData) request)
+                        .featureUpdates()
+                        .forEach(each ->
+                                audit(data.errorCode(), "feature " + each.feature() + '=' + each.maxVersionLevel()));
+            case UnregisterBrokerResponseData data ->
+                audit(data.errorCode(), "broker " + ((UnregisterBrokerRequestData) request).brokerId());
+            case UnregisterControllerResponseData data ->
+                audit(data.errorCode(), "broker " + ((UnregisterControllerRequestData) request).controllerId());
+            case AddRaftVoterResponseData data ->
+                audit(data.errorCode(), "broker " + ((AddRaftVoterRequestData) request).voterId());
+            case RemoveRaftVoterResponseData data ->
+                audit(data.errorCode(), "broker " + ((RemoveRaftVoterRequestData) request).voterId());
+            case CreateDelegationTokenResponseData data ->
+                audit(data.errorCode(), "delegation token " + data.tokenId());
+            // These two name the token by its secret.
+            case RenewDelegationTokenResponseData data -> audit(data.errorCode(), "delegation token");
+            case ExpireDelegationTokenResponseData data -> audit(data.errorCode(), "delegation token");
             default -> throw new IllegalArgumentException("No description for " + response.getClass());
         }
+    }
+
+    private RequestedResets resets() {
+        return new RequestedResets(before, (kind, name, change) -> add(Errors.NONE.code(), kind, name, change));
     }
 
     private static boolean isOk(short error) {
         return error == Errors.NONE.code();
     }
 
-    private void add(short error, String kind, @Nullable String name, String change) {
-        if (isOk(error) && name != null) {
+    private void audit(short error, String resource) {
+        audited.add(new Audited(resource, Errors.forCode(error)));
+    }
+
+    private void auditParts(short error, Stream<Short> parts, String resource) {
+        (isOk(error) ? parts : Stream.of(error)).forEach(each -> audit(each, resource));
+    }
+
+    private void add(short error, String kind, String name, String change) {
+        audit(error, kind + ' ' + name);
+        addToHistory(error, kind, name, change);
+    }
+
+    private void addToHistory(short error, String kind, String name, String change) {
+        if (isOk(error)) {
             sink.changed(kind, name, change);
         }
     }
@@ -98,6 +205,7 @@ record RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
     private void topic(short error, String name) {
         int old = before.topic(name).map(topic -> topic.partitions().size()).orElse(0);
         int now = after.topic(name).map(topic -> topic.partitions().size()).orElse(0);
+        audit(error, "topic " + name);
         if (now > old) {
             add(error, TOPIC, name, old == 0 ? "created, partitions: " + now : "partitions: " + old + " -> " + now);
         }
@@ -105,6 +213,7 @@ record RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
 
     /** Kafka Streams purges its repartition topics twice a minute, which would displace all other changes. */
     private void purge(DeleteRecordsResponseData.DeleteRecordsTopicResult topic) {
+        topic.partitions().forEach(each -> audit(each.errorCode(), "topic " + topic.name()));
         if (!topic.name().endsWith("-repartition")) {
             for (var each : topic.partitions()) {
                 add(
@@ -129,24 +238,31 @@ record RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
 
     private void createdAcls(CreateAclsRequestData request, CreateAclsResponseData response) {
         for (int index = 0; index < response.results().size(); index++) {
-            if (isOk(response.results().get(index).errorCode())) {
-                acl(CreateAclsRequest.aclBinding(request.creations().get(index)), "added: ");
+            short error = response.results().get(index).errorCode();
+            var acl = request.creations().get(index);
+            if (isOk(error)) {
+                acl(error, CreateAclsRequest.aclBinding(acl), "added: ");
+            } else {
+                // A rejected ACL can have values that no ACL has.
+                audit(error, "acl of " + acl.principal() + " on " + acl.resourceName());
             }
         }
     }
 
-    private void acl(AclBinding acl, String verb) {
-        sink.changed("acl", acl.entry().principal(), verb + AuditLog.text(acl));
+    private void acl(short error, AclBinding acl, String verb) {
+        audit(error, "acl " + AuditLog.text(acl));
+        addToHistory(error, "acl", acl.entry().principal(), verb + AuditLog.text(acl));
     }
 
     private void config(short error, byte typeId, String name) {
         ConfigResource.Type type = ConfigResource.Type.forId(typeId);
         ConfigResource resource = new ConfigResource(type, name);
+        String kind = type.name().toLowerCase(Locale.ROOT);
+        audit(error, "configuration of " + kind + ' ' + name);
         Predicate<String> isSecret = key -> type == ConfigResource.Type.BROKER
                 && BrokerConfigs.catalogue().find(key).map(ConfigKey::sensitive).orElse(true);
         differences(before.configs(resource), after.configs(resource), isSecret)
-                .forEach(change ->
-                        add(error, type.name().toLowerCase(Locale.ROOT), name.isEmpty() ? "(all)" : name, change));
+                .forEach(change -> addToHistory(error, kind, name.isEmpty() ? "(all)" : name, change));
     }
 
     private void quota(AlterClientQuotasResponseData.EntryData entry) {
@@ -155,6 +271,7 @@ record RequestedChanges(ClusterImage before, ClusterImage after, Sink sink) {
         String name = parts.entrySet().stream()
                 .map(part -> part.getKey() + '=' + Objects.toString(part.getValue(), "(default)"))
                 .collect(Collectors.joining(","));
+        audit(entry.errorCode(), "quota " + name);
         ClientQuotaEntity entity = new ClientQuotaEntity(parts);
         differences(quotas(before, entity), quotas(after, entity), _ -> false)
                 .forEach(change -> add(entry.errorCode(), "quota", name, change));

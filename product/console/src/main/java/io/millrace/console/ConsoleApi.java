@@ -1,6 +1,5 @@
 package io.millrace.console;
 
-import io.millrace.console.cluster.MoveQueue;
 import io.millrace.console.gateway.ConsoleSources;
 import io.millrace.console.gateway.QuotaWaits;
 import io.millrace.console.gateway.UserGateway;
@@ -16,7 +15,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.Semaphore;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -39,15 +37,12 @@ final class ConsoleApi implements AutoCloseable {
 
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("console-requests").factory());
-    private final ScheduledThreadPoolExecutor background = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().daemon().name("console-background").factory());
 
     ConsoleApi(ConsoleSources sources, HttpLogins logins, LagHistory history, Executor blocking) {
         this.sources = sources;
         this.blocking = blocking;
         this.logins = logins;
-        this.routes = new ConsoleRoutes(history, new MoveQueue(background));
-        background.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.routes = new ConsoleRoutes(history);
     }
 
     /** Completes with null if there is no such request. */
@@ -93,7 +88,7 @@ final class ConsoleApi implements AutoCloseable {
     /** Interrupts no thread: that would close the segment file that it reads. */
     @Override
     public void close() {
-        background.shutdown();
+
         eventLoop.shutdown();
     }
 }

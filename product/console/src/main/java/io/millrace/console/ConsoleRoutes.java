@@ -9,7 +9,6 @@ import io.millrace.console.access.QuotasPage;
 import io.millrace.console.access.UsersPage;
 import io.millrace.console.cluster.BrokerConfigPage;
 import io.millrace.console.cluster.ClusterPage;
-import io.millrace.console.cluster.MoveQueue;
 import io.millrace.console.cluster.MovesPage;
 import io.millrace.console.groups.GroupsPage;
 import io.millrace.console.groups.LagHistory;
@@ -27,7 +26,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /** Passes a request to its page. Both methods return null for an unknown name. */
-record ConsoleRoutes(LagHistory history, MoveQueue moves) {
+record ConsoleRoutes(LagHistory history) {
     @Nullable
     JsonObject read(String name, ConsoleView view, ConsoleRequest request) throws ConsoleException, IOException {
         return switch (name) {
@@ -35,7 +34,7 @@ record ConsoleRoutes(LagHistory history, MoveQueue moves) {
             case "overview" -> new ClusterPage(view).overview(request);
             case "cluster" -> new ClusterPage(view).brokers();
             case "broker-config" -> new BrokerConfigPage(view).list(request);
-            case "moves" -> new MovesPage(view, moves).list();
+            case "moves" -> new MovesPage(view).list();
             case "topics" -> new TopicsPage(view).list(request);
             case "topic-names" -> new TopicsPage(view).names(request);
             case "topic" -> new TopicsPage(view).describe(request);
@@ -78,15 +77,15 @@ record ConsoleRoutes(LagHistory history, MoveQueue moves) {
             case "configure-group" -> new GroupsPage(view, history).configure(request);
             case "delete-group" -> new GroupsPage(view, history).delete(request);
             case "configure-broker" -> new BrokerConfigPage(view).configure(request);
-            case "rebalance" -> new MovesPage(view, moves).rebalance(request);
-            case "drain" -> new MovesPage(view, moves).drain(request);
-            case "uncordon" -> new MovesPage(view, moves).uncordon(request);
+            case "rebalance" -> new MovesPage(view).rebalance(request);
+            case "drain" -> new MovesPage(view).drain(request);
+            case "uncordon" -> new MovesPage(view).uncordon(request);
             case "set-user" -> new UsersPage(view).set(request);
             case "delete-user" -> new UsersPage(view).delete(request);
             case "add-acl" -> new AclsPage(view).add(request);
             case "remove-acl" -> new AclsPage(view).remove(request);
             case "set-quota" -> new QuotasPage(view).set(request);
-            case "cancel-moves" -> new MovesPage(view, moves).cancel();
+            case "cancel-moves" -> new MovesPage(view).cancel();
             default -> null;
         };
     }

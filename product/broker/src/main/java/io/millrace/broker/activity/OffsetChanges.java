@@ -1,6 +1,5 @@
 package io.millrace.broker.activity;
 
-import io.millrace.metadata.config.PinnedReplicas;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -12,7 +11,7 @@ public final class OffsetChanges {
     public static final String RESET_CLIENT_ID = "millrace-group-reset";
 
     /** The client id of all requests of the web console. */
-    public static final String CONSOLE_CLIENT_ID = PinnedReplicas.CONSOLE_CLIENT_ID;
+    public static final String CONSOLE_CLIENT_ID = "console";
     /** The default of Kafka's admin client, and so of {@code kafka-consumer-groups.sh}. */
     private static final String ADMIN_CLIENT_PREFIX = "adminclient-";
 

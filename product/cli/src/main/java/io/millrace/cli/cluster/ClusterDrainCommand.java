@@ -1,10 +1,12 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.admin.CancelMovesOperation;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.metadata.balance.BrokerDrain;
 import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaMove;
+import io.millrace.metadata.repair.MoveRequest.Progress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -28,7 +30,7 @@ import picocli.CommandLine.Parameters;
     The broker gets no new replicas, and serves clients until its last replica is in
     sync on another broker. The broker may also be down for good.
 
-    If you interrupt the command, active moves continue. --cancel stops them and keeps
+    If you interrupt the command, the moves continue. --cancel stops them and keeps
     the broker.\
     """, footer = """
         Examples:
@@ -90,17 +92,13 @@ final class ClusterDrainCommand extends ReassignmentCommand {
             if (dryRun) {
                 return;
             }
-            executeMoves(admin, moves);
-            unthrottledRun(admin).awaitOthers(other -> other.replicas().contains(broker));
+            executeMoves(admin, broker, moves);
+            new ReassignmentRun(admin).awaitEnd((_, other) -> other.replicas().contains(broker));
         }
         throw new CliException(
                 ExitCode.FAILED,
                 "Broker " + broker + " still has replicas, because other brokers stopped or somebody else moves"
                         + " partitions to it. Run this again later.");
-    }
-
-    private static ReassignmentRun unthrottledRun(Admin admin) {
-        return new ReassignmentRun(admin, new ReassignmentThrottle(admin, ReassignmentThrottle.UNLIMITED), _ -> {});
     }
 
     private void requireTarget(ClusterLayout layout) {
@@ -192,17 +190,20 @@ final class ClusterDrainCommand extends ReassignmentCommand {
     }
 
     private void cancelDrain(Admin admin) {
-        ClusterLayout layout = ClusterLayout.of(admin);
-        layout.requireBroker(broker);
-        Set<TopicPartition> leaving = layout.reassignments().entrySet().stream()
+        ClusterLayout.of(admin).requireBroker(broker);
+        int planned = operations(admin)
+                .find(CancelMovesOperation.TYPE, new CancelMovesOperation.Request(broker))
+                .orElse(Progress.NONE)
+                .remaining();
+        Set<TopicPartition> leaving = await(admin.listPartitionReassignments().reassignments()).entrySet().stream()
                 .filter(entry -> entry.getValue().removingReplicas().contains(broker))
                 .map(Map.Entry::getKey)
                 .collect(Collectors.toSet());
-        unthrottledRun(admin).cancel(leaving);
+        new ReassignmentRun(admin).cancel(leaving);
         boolean uncordoned = alterCordon(admin, OpType.DELETE);
         removeStaleThrottles(admin, ClusterLayout.of(admin));
         printResult(
-                "Cancelled " + leaving.size() + " move(s). "
+                "Cancelled " + (planned + leaving.size()) + " move(s). "
                         + (uncordoned
                                 ? "Broker " + broker + " gets new replicas again."
                                 : "Broker " + broker
@@ -210,7 +211,7 @@ final class ClusterDrainCommand extends ReassignmentCommand {
                 "broker",
                 broker,
                 "cancelled",
-                leaving.size(),
+                planned + leaving.size(),
                 "getsNewReplicas",
                 uncordoned);
     }

@@ -1,9 +1,11 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.admin.CancelMovesOperation;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
+import io.millrace.metadata.repair.MovePlan;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,9 +38,19 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
     @Option(names = "--keep-pinned", description = "Leave pinned partitions as they are, like automatic balancing.")
     boolean keepPinned;
 
+    @Option(names = "--cancel", description = "Stop the running rebalance. Finished moves stay.")
+    boolean cancel;
+
     @Override
     protected void run(Admin admin) {
         requireValidOptions();
+        if (cancel) {
+            int cancelled = operations(admin)
+                    .call(CancelMovesOperation.TYPE, new CancelMovesOperation.Request(MovePlan.REBALANCE))
+                    .remaining();
+            printResult("Cancelled " + cancelled + " move(s).", "cancelled", cancelled);
+            return;
+        }
         ClusterLayout layout = ClusterLayout.of(admin);
         if (!layout.reassignments().isEmpty()) {
             printProgress(PartitionNames.count(layout.reassignments().size())
@@ -54,14 +66,14 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
         } else {
             print(text(layout, plan, execute));
         }
-        if (execute && !moves.isEmpty()) {
-            if (!executeMoves(admin, moves).isEmpty()) {
+        if (execute && !(moves.isEmpty() && layout.reassignments().isEmpty())) {
+            if (!executeMoves(admin, MovePlan.REBALANCE, moves)) {
                 throw new CliException(
                         ExitCode.FAILED,
                         "Some partitions were not moved. Run this again when 'millrace cluster status' shows all"
                                 + " brokers as running.");
             }
-            if (!json) {
+            if (!json && !moves.isEmpty()) {
                 print("Done.\n");
             }
         }

@@ -1,5 +1,8 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.broker.admin.DescribeMovesOperation;
+import io.millrace.broker.admin.DescribeMovesOperation.Plans;
+import io.millrace.broker.admin.MoveOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
@@ -8,17 +11,20 @@ import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
 import io.millrace.metadata.config.PinnedReplicas;
+import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.repair.MoveRequest.Progress;
+import io.millrace.metadata.repair.MoveRequest.State;
+import io.millrace.protocol.operation.OperationClient;
+import io.millrace.protocol.operation.OperationType.Empty;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.utils.Time;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** A command that plans moves of replicas, prints the plan and executes it. */
+/** A command that plans moves of replicas, prints the plan and has the controller execute it. */
 abstract class ReassignmentCommand extends AdminCommand {
     private static final long PROGRESS_INTERVAL_MS = 5_000;
     private static final long MIB = 1 << 20;
@@ -26,7 +32,7 @@ abstract class ReassignmentCommand extends AdminCommand {
     @Option(
             names = "--at-once",
             paramLabel = "N",
-            defaultValue = "10",
+            defaultValue = "" + MovePlan.DEFAULT_AT_ONCE,
             order = SHARED_OPTION,
             description = "Partitions to move at the same time. Default: ${DEFAULT-VALUE}.")
     int atOnce;
@@ -35,7 +41,10 @@ abstract class ReassignmentCommand extends AdminCommand {
             names = "--throttle",
             paramLabel = "MIB",
             order = SHARED_OPTION,
-            description = "Limit for copying in MiB per second for each broker.")
+            description = {
+                "Limit for copying in MiB per second for each broker.",
+                "Default: auto.move.max.bytes.per.second."
+            })
     @Nullable
     Integer throttleMib;
 
@@ -68,24 +77,60 @@ abstract class ReassignmentCommand extends AdminCommand {
     /**
      * Moves the replicas and waits for the end.
      *
-     * @return partitions whose moves stalled and were cancelled
+     * @param broker as in {@link MovePlan}
+     * @return whether all partitions have moved
      */
-    Set<TopicPartition> executeMoves(Admin admin, List<ReplicaMove> moves) {
-        long bytesPerSecond = throttleMib == null ? ReassignmentThrottle.UNLIMITED : throttleMib * MIB;
-        try (ReassignmentThrottle throttle = new ReassignmentThrottle(admin, bytesPerSecond)) {
-            Set<TopicPartition> cancelled =
-                    new ReassignmentRun(admin, throttle, this::printProgress).run(moves, atOnce);
-            if (!cancelled.isEmpty()) {
-                printProgress("Cancelled the moves of " + PartitionNames.summary(cancelled)
-                        + ", because a broker they need is not running.");
+    boolean executeMoves(Admin admin, int broker, List<ReplicaMove> moves) {
+        long rate = throttleMib == null ? MovePlan.DEFAULT_RATE : throttleMib * MIB;
+        OperationClient operations = operations(admin);
+        if (operations
+                .find(DescribeMovesOperation.TYPE, new Empty())
+                .filter(Plans::supported)
+                .isEmpty()) {
+            try (ReassignmentThrottle throttle = new ReassignmentThrottle(admin, rate)) {
+                return report(new ReassignmentRun(admin).run(moves, atOnce, throttle, this::printProgress));
             }
-            return cancelled;
         }
+        printProgress("The cluster continues if you interrupt this command. --cancel stops the moves.");
+        boolean isComplete = true;
+        // An empty plan takes over the active moves of an earlier one.
+        for (int from = 0; from == 0 || from < moves.size(); from += MovePlan.MAX_STEPS) {
+            var steps = moves.stream()
+                    .skip(from)
+                    .limit(MovePlan.MAX_STEPS)
+                    .map(ReplicaMove::toStep)
+                    .toList();
+            isComplete &= report(follow(operations, new MovePlan(broker, atOnce, rate, steps)));
+        }
+        return isComplete;
     }
 
-    private void printProgress(ReassignmentQueue.Progress progress) {
+    private Progress follow(OperationClient operations, MovePlan plan) {
+        Plans latest = operations.call(MoveOperation.TYPE, plan);
+        while (latest.progress(plan.broker()).isRunning()) {
+            printProgress(latest.progress(plan.broker()));
+            ReassignmentRun.sleep();
+            Plans next = operations.call(DescribeMovesOperation.TYPE, new Empty());
+            latest = next.version() > latest.version() ? next : latest;
+        }
+        return latest.progress(plan.broker());
+    }
+
+    private boolean report(Progress result) {
+        printProgress(result);
+        if (result.state() == State.CANCELLED) {
+            throw new CliException(ExitCode.FAILED, "Somebody has cancelled the moves. Run this again to continue.");
+        }
+        if (result.remaining() > 0) {
+            printProgress("Gave up " + result.remaining()
+                    + " move(s), because a broker is not running, or the replicas have changed meanwhile.");
+        }
+        return result.remaining() == 0;
+    }
+
+    private void printProgress(Progress progress) {
         long now = Time.SYSTEM.milliseconds();
-        if (progress.done() == progress.total() || now - lastProgressMs >= PROGRESS_INTERVAL_MS) {
+        if (!progress.isRunning() || now - lastProgressMs >= PROGRESS_INTERVAL_MS) {
             lastProgressMs = now;
             printProgress("Moved " + progress.done() + " of " + PartitionNames.count(progress.total()) + ", copied "
                     + size(progress.bytes()) + '.');

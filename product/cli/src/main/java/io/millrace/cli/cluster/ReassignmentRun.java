@@ -2,8 +2,10 @@ package io.millrace.cli.cluster;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.cli.cluster.ReassignmentQueue.Progress;
 import io.millrace.metadata.balance.ReplicaMove;
+import io.millrace.metadata.repair.MoveRequest.Progress;
+import io.millrace.metadata.repair.MoveRequest.State;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,8 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -28,73 +30,80 @@ import org.apache.kafka.common.errors.NoReassignmentInProgressException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /**
- * Executes moves of replicas and waits for them. Moves that stall because a broker has stopped are cancelled after a while. If the command is
- * interrupted, the cluster finishes the active moves. Used by one thread.
+ * Executes a plan with Kafka's requests, for clusters whose controller cannot: Apache Kafka, and Millrace below feature level 9. Moves that
+ * stall because a broker has stopped are cancelled after a while. Used by one thread.
  */
 final class ReassignmentRun {
     private static final long POLL_INTERVAL_MS = 250;
-    /** Finding stalled moves takes more requests than finding finished ones, so it happens less often. */
-    private static final int POLLS_PER_STALL_CHECK = 8;
 
     /** Time for a broker to restart before its moves are cancelled. */
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     private final Admin admin;
-    private final ReassignmentThrottle throttle;
-    private final Consumer<Progress> progressListener;
 
-    ReassignmentRun(Admin admin, ReassignmentThrottle throttle, Consumer<Progress> progressListener) {
+    ReassignmentRun(Admin admin) {
         this.admin = admin;
-        this.throttle = throttle;
-        this.progressListener = progressListener;
     }
 
-    /**
-     * Returns when all moves are finished or cancelled. Moves of topics that are deleted meanwhile count as finished.
-     *
-     * @return partitions whose moves were cancelled
-     */
-    Set<TopicPartition> run(Collection<ReplicaMove> moves, int atOnce) {
-        ReassignmentQueue queue = new ReassignmentQueue(moves, atOnce);
-        Set<TopicPartition> started = new HashSet<>();
-        Set<TopicPartition> stalled = Set.of();
-        long lastProgressNanos = System.nanoTime();
-        for (int poll = 1; true; poll++) {
-            List<ReplicaMove> next = queue.startNext();
-            start(next);
-            next.forEach(move -> started.add(ReassignmentQueue.partition(move)));
-            sleep();
-            Map<TopicPartition, PartitionReassignment> unfinished = listReassignments(queue.active());
-            stalled = poll % POLLS_PER_STALL_CHECK == 0 ? findStalled(unfinished) : stalled;
-            throttle.remove(queue.update(unfinished.keySet(), stalled));
-            progressListener.accept(queue.progress());
-            if (!queue.isFinishedOrStalled()) {
-                lastProgressNanos = System.nanoTime();
-            } else if (queue.active().isEmpty() || System.nanoTime() - lastProgressNanos > STALL_TIMEOUT_NANOS) {
+    /** Returns when all moves are finished or cancelled. Moves of topics that are deleted meanwhile count as finished. */
+    Progress run(List<ReplicaMove> moves, int atOnce, ReassignmentThrottle throttle, Consumer<Progress> listener) {
+        Set<ReplicaMove> active = new HashSet<>();
+        List<ReplicaMove> done = new ArrayList<>();
+        while (true) {
+            var unfinished = list();
+            unfinished.keySet().retainAll(partitions(active));
+            List<ReplicaMove> finished = active.stream()
+                    .filter(move -> !unfinished.containsKey(partition(move)))
+                    .toList();
+            throttle.remove(finished);
+            finished.forEach(active::remove);
+            done.addAll(finished);
+            int copying = unfinished.size() - findStalled(unfinished).size();
+            List<ReplicaMove> next = moves.stream()
+                    .skip((long) done.size() + active.size())
+                    .limit(Math.max(0, atOnce - copying))
+                    .toList();
+            if (copying == 0 && next.isEmpty()) {
                 break;
             }
+            start(next, throttle);
+            active.addAll(next);
+            listener.accept(progress(State.RUNNING, moves, done));
+            sleep();
         }
-        Set<TopicPartition> cancelled = queue.active();
-        cancel(cancelled);
-        throttle.remove(queue.update(Set.of(), Set.of()));
-        started.removeAll(cancelled);
-        electPreferredLeaders(started);
-        return cancelled;
+        Set<TopicPartition> stalled = partitions(active);
+        Set<TopicPartition> cancelled = awaitEnd((partition, _) -> stalled.contains(partition));
+        throttle.remove(active);
+        active.stream().filter(move -> !cancelled.contains(partition(move))).forEach(done::add);
+        electPreferredLeaders(partitions(done));
+        return progress(State.ENDED, moves, done);
     }
 
-    /** Waits for reassignments that somebody else has started, and cancels those that stall. */
-    void awaitOthers(Predicate<PartitionReassignment> filter) {
+    private static Progress progress(State state, List<ReplicaMove> all, List<ReplicaMove> done) {
+        long bytes = done.stream().mapToLong(ReplicaMove::bytes).sum();
+        return new Progress(state, all.size(), done.size(), bytes);
+    }
+
+    private static TopicPartition partition(ReplicaMove move) {
+        return new TopicPartition(move.partition().topic(), move.partition().partition());
+    }
+
+    private static Set<TopicPartition> partitions(Collection<ReplicaMove> moves) {
+        return moves.stream().map(ReassignmentRun::partition).collect(Collectors.toSet());
+    }
+
+    /** Waits for reassignments. Cancels those that stall, and returns their partitions. */
+    Set<TopicPartition> awaitEnd(BiPredicate<TopicPartition, PartitionReassignment> filter) {
         long lastProgressNanos = System.nanoTime();
         while (true) {
-            Map<TopicPartition, PartitionReassignment> unfinished =
-                    new HashMap<>(await(admin.listPartitionReassignments().reassignments()));
-            unfinished.values().removeIf(filter.negate());
+            var unfinished = list();
+            unfinished.entrySet().removeIf(each -> !filter.test(each.getKey(), each.getValue()));
             Set<TopicPartition> stalled = findStalled(unfinished);
             if (stalled.size() < unfinished.size()) {
                 lastProgressNanos = System.nanoTime();
             } else if (stalled.isEmpty() || System.nanoTime() - lastProgressNanos > STALL_TIMEOUT_NANOS) {
                 cancel(stalled);
-                return;
+                return stalled;
             }
             sleep();
         }
@@ -119,13 +128,12 @@ final class ReassignmentRun {
         }
     }
 
-    private void start(List<ReplicaMove> moves) {
+    private void start(List<ReplicaMove> moves, ReassignmentThrottle throttle) {
         if (moves.isEmpty()) {
             return;
         }
         Map<TopicPartition, Optional<NewPartitionReassignment>> targets = new HashMap<>();
-        moves.forEach(move -> targets.put(
-                ReassignmentQueue.partition(move), Optional.of(new NewPartitionReassignment(move.replicas()))));
+        moves.forEach(move -> targets.put(partition(move), Optional.of(new NewPartitionReassignment(move.replicas()))));
         throttle.add(moves);
         admin.alterPartitionReassignments(targets).values().forEach((partition, started) -> {
             try {
@@ -138,10 +146,8 @@ final class ReassignmentRun {
         throttle.add(moves);
     }
 
-    private Map<TopicPartition, PartitionReassignment> listReassignments(Set<TopicPartition> partitions) {
-        return partitions.isEmpty()
-                ? Map.of()
-                : await(admin.listPartitionReassignments(partitions).reassignments());
+    private Map<TopicPartition, PartitionReassignment> list() {
+        return new HashMap<>(await(admin.listPartitionReassignments().reassignments()));
     }
 
     private Set<TopicPartition> findStalled(Map<TopicPartition, PartitionReassignment> reassignments) {
@@ -175,7 +181,7 @@ final class ReassignmentRun {
         }
     }
 
-    private static void sleep() {
+    static void sleep() {
         try {
             TimeUnit.MILLISECONDS.sleep(POLL_INTERVAL_MS);
         } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package io.millrace.cli.cluster;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.metadata.balance.ReplicaMove;
+import io.millrace.metadata.repair.MovePlan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -27,7 +28,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * throttle stays until the replicas are copied, and the next command removes it ({@link #removeStale}).
  */
 final class ReassignmentThrottle implements AutoCloseable {
-    static final long UNLIMITED = Long.MAX_VALUE;
+    private static final long UNLIMITED = MovePlan.DEFAULT_RATE;
 
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
     private static final List<String> RATES =

@@ -6,7 +6,7 @@
  * ClusterRebalanceCommand, ClusterDrainCommand
  *   1. ClusterLayout                         reads the placement of all replicas
  *   2. io.millrace.metadata.balance          plans the moves
- *   3. ReassignmentRun                       executes them, with ReassignmentQueue and ReassignmentThrottle
+ *   3. ReassignmentCommand                   hands them to the controller, or to ReassignmentRun if that cannot execute plans
  * </pre>
  */
 @NullMarked

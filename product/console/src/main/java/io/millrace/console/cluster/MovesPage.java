@@ -2,6 +2,9 @@ package io.millrace.console.cluster;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.BalanceRow;
+import io.millrace.broker.admin.CancelMovesOperation;
+import io.millrace.broker.admin.DescribeMovesOperation;
+import io.millrace.broker.admin.MoveOperation;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
@@ -15,6 +18,10 @@ import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.repair.MoveRequest.Progress;
+import io.millrace.metadata.repair.MoveRequest.State;
+import io.millrace.protocol.operation.OperationType.Empty;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,10 +35,15 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
+import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Plans, starts and cancels moves of replicas, and lists the replicas that are not in sync. */
-public record MovesPage(ConsoleView view, MoveQueue queue) {
+public record MovesPage(ConsoleView view) {
     public JsonObject list() {
         Map<TopicPartition, PartitionImage> behind = partitions(
                 partition -> partition.inSync().size() < partition.replicas().size());
@@ -50,36 +62,52 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
                 }
             }
         });
-        return queue.progress()
+        return progress()
                 .put("active", partitions(PartitionImage::isReassigning).size())
                 .put("replicas", JsonObject.of(rows));
     }
 
+    private Map<Integer, Progress> plans() {
+        return view.operations().call(DescribeMovesOperation.TYPE, new Empty()).byBroker();
+    }
+
+    private JsonObject progress() {
+        List<Progress> plans = List.copyOf(plans().values());
+        List<Progress> running = plans.stream().filter(Progress::isRunning).toList();
+        Progress last = plans.isEmpty() ? Progress.NONE : plans.getLast();
+        String failure = last.state() == State.ENDED && last.remaining() > 0
+                ? last.remaining() + " of " + last.total()
+                        + " moves were given up, because a broker was not running, or the replicas had changed"
+                : null;
+        return new JsonObject()
+                .put("planned", running.stream().mapToInt(Progress::total).sum())
+                .put("done", running.stream().mapToInt(Progress::done).sum())
+                .put("failure", failure);
+    }
+
     public JsonObject rebalance(ConsoleRequest request) throws ConsoleException, IOException {
         view.requireOnCluster(AclOperation.ALTER);
-        int elections = partitions(MovesPage::canElectPreferredLeader).size();
+
         Map<ReplicaMove, String> reasons = new LinkedHashMap<>();
         List<String> remaining = new ArrayList<>();
         for (BalanceRow row : view.report(Subject.BALANCE, "", BalanceRow.class).rows()) {
             if (row.topic().isEmpty()) {
                 remaining.add(row.reason());
-            } else if (!row.replicas().equals(row.newReplicas())) {
+            } else {
                 PlacedPartition partition =
                         new PlacedPartition(row.topic(), row.partition(), row.before(), row.bytes());
                 reasons.put(
                         new ReplicaMove(partition, row.after()), row.reason() + (row.pinned() ? "; it is pinned" : ""));
             }
         }
-        return run(request, List.copyOf(reasons.keySet()), reasons::get, true)
+        long elections = reasons.keySet().stream().filter(MovesPage::isElection).count();
+        return run(request, MovePlan.REBALANCE, List.copyOf(reasons.keySet()), reasons::get)
                 .put("elections", elections)
                 .put("remaining", remaining);
     }
 
-    private static boolean canElectPreferredLeader(PartitionImage partition) {
-        int preferred = partition.replicas().getFirst();
-        return partition.hasLeader()
-                && partition.leader() != preferred
-                && partition.inSync().contains(preferred);
+    private static boolean isElection(ReplicaMove move) {
+        return move.replicas().equals(move.partition().replicas());
     }
 
     public JsonObject drain(ConsoleRequest request) throws ConsoleException, IOException {
@@ -100,7 +128,7 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
         int staying = partitions(partition -> partition.targetReplicas().contains(broker.id()))
                         .size()
                 - moves.size();
-        return run(request, moves, _ -> "drain", false).put("staying", staying);
+        return run(request, broker.id(), moves, _ -> "drain").put("staying", staying);
     }
 
     public JsonObject uncordon(ConsoleRequest request) throws ConsoleException, IOException {
@@ -110,23 +138,46 @@ public record MovesPage(ConsoleView view, MoveQueue queue) {
 
     public JsonObject cancel() throws ConsoleException, IOException {
         view.requireOnCluster(AclOperation.ALTER);
-        queue.stop();
+        plans().forEach((broker, plan) -> {
+            if (plan.isRunning()) {
+                view.operations().call(CancelMovesOperation.TYPE, new CancelMovesOperation.Request(broker));
+            }
+        });
         for (TopicPartition id : partitions(PartitionImage::isReassigning).keySet()) {
-            MoveQueue.reassign(view, id, null);
+            cancelReassignment(id);
         }
         return new JsonObject();
     }
 
+    private void cancelReassignment(TopicPartition id) throws ConsoleException, IOException {
+        var partition =
+                new ReassignablePartition().setPartitionIndex(id.partition()).setReplicas(null);
+        var topic = new ReassignableTopic().setName(id.topic()).setPartitions(List.of(partition));
+        var response = view.send(
+                (short) 0,
+                new AlterPartitionReassignmentsRequestData().setTopics(List.of(topic)),
+                new AlterPartitionReassignmentsResponseData());
+        ConsoleException.requireNoError(response.errorCode(), response.errorMessage());
+        var result = response.responses().getFirst().partitions().getFirst();
+        if (result.errorCode() != Errors.NO_REASSIGNMENT_IN_PROGRESS.code()) {
+            ConsoleException.requireNoError(result.errorCode(), result.errorMessage());
+        }
+    }
+
     private JsonObject run(
             ConsoleRequest request,
+            int broker,
             List<ReplicaMove> moves,
-            Function<ReplicaMove, @Nullable String> reason,
-            boolean thenElect)
-            throws ConsoleException {
+            Function<ReplicaMove, @Nullable String> reason) {
         if (request.flag("apply")) {
-            queue.start(view, moves, thenElect);
+            var steps = moves.stream().map(ReplicaMove::toStep).toList();
+            view.operations()
+                    .call(
+                            MoveOperation.TYPE,
+                            new MovePlan(broker, MovePlan.DEFAULT_AT_ONCE, MovePlan.DEFAULT_RATE, steps));
         }
         List<JsonObject> rows = moves.stream()
+                .filter(move -> !isElection(move))
                 .map(move -> new JsonObject()
                         .put(
                                 "partition",

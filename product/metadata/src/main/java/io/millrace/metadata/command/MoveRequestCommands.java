@@ -83,7 +83,7 @@ public final class MoveRequestCommands {
                         .noneMatch(id -> CordonedLogDirs.areWildcard(image, id)))
                 .map(step -> move(image, step, step.to()))
                 .toList();
-        return new MoveReplicas(kind, "moving replicas for the " + plan.describe(), moves);
+        return new MoveReplicas(kind, "moving replicas for the " + MovePlan.describe(plan.broker()), moves);
     }
 
     static Applied end(ClusterImage image, EndMoves command) {
@@ -95,7 +95,8 @@ public final class MoveRequestCommands {
                 .toList();
         return AutomaticMoveCommands.move(
                 with(image, new MoveRequest(request.id(), plan.withSteps(List.of()), 0, Optional.of(result))),
-                new MoveReplicas(MoveKind.REQUESTED, "stopping the copies of the " + plan.describe(), back));
+                new MoveReplicas(
+                        MoveKind.REQUESTED, "stopping the copies of the " + MovePlan.describe(plan.broker()), back));
     }
 
     public static Progress progress(ClusterImage image, MoveRequest request) {

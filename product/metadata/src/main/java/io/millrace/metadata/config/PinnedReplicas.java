@@ -20,11 +20,11 @@ public final class PinnedReplicas {
 
     public static final String KEY = "millrace.replicas.pinned";
 
-    /** The client id of {@code millrace cluster rebalance} and {@code drain}, whose reassignments pin nothing. */
+    /**
+     * Released commands execute drains and rebalances with Kafka's request, and so do today's below feature level 9. Only this client id tells
+     * them from a manual assignment. Without the exception, one such run would take its partitions out of automatic balancing for good.
+     */
     public static final String PLANNER_CLIENT_ID = "millrace-cluster-moves";
-
-    /** The client id of all requests of the web console, which reassigns only by such plans. */
-    public static final String CONSOLE_CLIENT_ID = "console";
 
     private PinnedReplicas() {}
 
@@ -35,7 +35,7 @@ public final class PinnedReplicas {
 
     /** Whether the reassignments of a client pin their partitions. */
     public static boolean arePinnedBy(ClusterImage image, String clientId) {
-        return areKept(image) && !clientId.equals(PLANNER_CLIENT_ID) && !clientId.equals(CONSOLE_CLIENT_ID);
+        return areKept(image) && !clientId.equals(PLANNER_CLIENT_ID);
     }
 
     /** The mark of a topic; empty if no partition is pinned. */

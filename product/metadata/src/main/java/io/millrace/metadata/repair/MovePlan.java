@@ -38,7 +38,7 @@ public record MovePlan(int broker, int atOnce, long bytesPerSecond, List<Step> s
         return new MovePlan(broker, atOnce, bytesPerSecond, newSteps);
     }
 
-    public String describe() {
+    public static String describe(int broker) {
         return broker == REBALANCE ? "rebalance" : "drain of broker " + broker;
     }
 }

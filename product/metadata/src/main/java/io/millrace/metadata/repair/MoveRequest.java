@@ -21,6 +21,14 @@ public record MoveRequest(long id, MovePlan plan, int started, Optional<Progress
     /** @param bytes copied by the steps that are done */
     public record Progress(State state, int total, int done, long bytes) {
         public static final Progress NONE = new Progress(State.ENDED, 0, 0, 0);
+
+        public boolean isRunning() {
+            return state == State.RUNNING;
+        }
+
+        public int remaining() {
+            return total - done;
+        }
     }
 
     public boolean isRunning() {

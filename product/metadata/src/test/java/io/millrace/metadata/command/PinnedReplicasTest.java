@@ -89,6 +89,7 @@ class PinnedReplicasTest {
         image = ClusterImage.EMPTY;
         create(FeatureLevel.SELF_REPAIR);
         assertThat(PinnedReplicas.arePinnedBy(image, "adminclient-1")).isTrue();
+        assertThat(PinnedReplicas.arePinnedBy(image, "console")).isTrue();
         assertThat(PinnedReplicas.arePinnedBy(image, PinnedReplicas.PLANNER_CLIENT_ID))
                 .isFalse();
     }

@@ -6,16 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -25,7 +24,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** Reassignments keep to their throttle (KIP-73), even if the command that set it is killed. The next command removes that throttle. */
+/** A rebalance keeps to its throttle and outlives its command: in the controller, and with the requests of Kafka (KIP-73) below feature level 9. */
 class ReplicationThrottleIT {
     private static final int MIB = 1 << 20;
     private static final int PARTITIONS = 4;
@@ -41,7 +40,7 @@ class ReplicationThrottleIT {
 
     @Test
     void throttleOfKilledCommandStaysUntilNextCommandRemovesIt() throws Exception {
-        try (StartedCluster cluster = StartedCluster.start("throttle", 2, Map.of());
+        try (StartedCluster cluster = StartedCluster.start("throttle", 2, Map.of("millrace.feature.level", "8"));
                 Admin admin = cluster.clients().admin()) {
             createOnFirstBroker(cluster, admin, TOPIC, PARTITIONS);
             var killed =
@@ -58,35 +57,41 @@ class ReplicationThrottleIT {
                     .until(() -> done(admin.listPartitionReassignments().reassignments())
                             .isEmpty());
             assertWithinRate(bytesOnSecondBroker(admin) - startBytes, startNanos);
-            rebalance(cluster).run().assertSucceeded();
+            createOnFirstBroker(cluster, admin, "other", 2);
+            assertThat(rebalance(cluster, "--at-once", "1")
+                            .run()
+                            .assertSucceeded()
+                            .out())
+                    .contains("Done.");
             cluster.awaitMetadata();
             assertThat(throttles(admin)).isEmpty();
         }
     }
 
-    /** The second command must not remove the throttle of replicas that the first has yet to move. */
     @Test
-    void concurrentCommandsKeepAllReassignmentsThrottled() throws Exception {
+    void planContinuesAfterItsCommandAndAllBrokersWereKilled() throws Exception {
         try (StartedCluster cluster = StartedCluster.start("throttles", 2, Map.of());
                 Admin admin = cluster.clients().admin()) {
-            createOnFirstBroker(cluster, admin, TOPIC, 2);
-            createOnFirstBroker(cluster, admin, "other", 2);
-            String[] options = {"--throttle", Integer.toString(RATE_MIB), "--at-once", "1"};
+            createOnFirstBroker(cluster, admin, TOPIC, PARTITIONS);
             long startNanos = System.nanoTime();
-            var first = rebalance(cluster, options).start();
+            var killed = rebalance(cluster, "--throttle", Integer.toString(RATE_MIB), "--at-once", "1")
+                    .start();
             Awaitility.await("replication to start")
-                    .atMost(Duration.ofSeconds(60))
-                    .until(() ->
-                            !reassigning(admin).isEmpty() || !first.process().isAlive());
-            var second = rebalance(cluster, options).start();
-            while (first.process().isAlive() || second.process().isAlive()) {
-                awaitThrottled(admin);
-            }
-            first.result(Duration.ofSeconds(1)).assertSucceeded();
-            second.result(Duration.ofSeconds(1)).assertSucceeded();
-            assertWithinRate(2L * MIB_PER_PARTITION * MIB, startNanos);
-            cluster.awaitMetadata();
-            assertThat(throttledOnSecondBroker(admin)).isEmpty();
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> bytesOnSecondBroker(admin) > MIB);
+            killed.process().destroyForcibly().waitFor();
+            assertThat(reassigning(admin)).hasSizeLessThan(2);
+            assertThat(throttles(admin)).isEmpty();
+            assertWithinRate(bytesOnSecondBroker(admin), startNanos);
+
+            cluster.brokers().forEach(StartedBroker::kill);
+            cluster.brokers().forEach(StartedBroker::launch);
+            cluster.brokers().forEach(StartedBroker::awaitReady);
+            Awaitility.await("half of the partitions to move")
+                    .atMost(Duration.ofMinutes(3))
+                    .ignoreExceptions()
+                    .until(() -> bytesOnSecondBroker(admin) >= PARTITIONS / 2 * MIB_PER_PARTITION * MIB
+                            && reassigning(admin).isEmpty());
         }
     }
 
@@ -96,34 +101,8 @@ class ReplicationThrottleIT {
         assertThat((double) bytes / MIB).as("MiB in %.1f s", seconds).isLessThan(BURST_MIB + 1.25 * RATE_MIB * seconds);
     }
 
-    /** Waits, because the broker that is asked for the configuration may apply it later than the controller. */
-    private static void awaitThrottled(Admin admin) {
-        Awaitility.await("a throttle for all reassignments").until(() -> {
-            Set<TopicPartition> moving = new HashSet<>(reassigning(admin));
-            Set<TopicPartition> throttled = throttledOnSecondBroker(admin);
-            moving.retainAll(reassigning(admin));
-            return throttled.containsAll(moving);
-        });
-    }
-
     private static Set<TopicPartition> reassigning(Admin admin) {
         return done(admin.listPartitionReassignments().reassignments()).keySet();
-    }
-
-    private static Set<TopicPartition> throttledOnSecondBroker(Admin admin) {
-        Set<TopicPartition> throttled = new HashSet<>();
-        for (String topic : List.of(TOPIC, "other")) {
-            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-            String replicas = JavaClients.at(
-                            done(admin.describeConfigs(List.of(resource)).all()), resource)
-                    .get(THROTTLE_KEYS.getLast())
-                    .value();
-            Stream.of(replicas.split(","))
-                    .filter(replica -> replica.endsWith(":1"))
-                    .map(replica -> Integer.parseInt(replica.substring(0, replica.indexOf(':'))))
-                    .forEach(partition -> throttled.add(new TopicPartition(topic, partition)));
-        }
-        return throttled;
     }
 
     private static void createOnFirstBroker(StartedCluster cluster, Admin admin, String topic, int partitions) {

@@ -17,11 +17,15 @@ import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -31,6 +35,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Checks the rules of ARCHITECTURE.md: which modules may use which, and the size and names of packages and classes. */
 class LayersTest {
     private static final int MAX_CLASSES_IN_PACKAGE = 30;
+    private static final Pattern IMPORT = Pattern.compile("import (?:static )?io\\.millrace\\.(\\w+)");
+    private static final Pattern MAIN_DEPENDENCY = Pattern.compile("millrace-(\\w+)</artifactId>\\s*</dependency>");
 
     /** The modules that each module may use, as in the table of ARCHITECTURE.md. It may also use whatever those may use. */
     private static final Map<String, List<String>> BUILDS_ON = Map.ofEntries(
@@ -48,8 +54,8 @@ class LayersTest {
             entry("formats", List.of()),
             entry("monitoring", List.of("network", "http")),
             entry("registry", List.of("broker", "http", "formats")),
-            entry("console", List.of("monitoring", "formats")),
-            entry("server", List.of("console", "registry")),
+            entry("console", List.of("network", "http", "formats")),
+            entry("server", List.of("console", "registry", "monitoring")),
             entry("migration", List.of("remote", "formats")),
             entry("cli", List.of("server", "migration")));
 
@@ -88,6 +94,28 @@ class LayersTest {
                 .because(module + " may use only " + allowed)
                 .allowEmptyShould(true)
                 .check(CLASSES);
+    }
+
+    /** Reads the sources, because a class file does not show all uses of constants. */
+    @ParameterizedTest
+    @MethodSource("modules")
+    void moduleDeclaresExactlyTheModulesThatItUses(String module) throws IOException {
+        Path directory = Path.of("../../product", module);
+        Set<String> used = new TreeSet<>();
+        try (var files = Files.walk(directory.resolve("src/main/java"))) {
+            for (Path source : files.filter(Files::isRegularFile).toList()) {
+                used.addAll(modulesIn(source, IMPORT));
+            }
+        }
+        used.remove(module);
+        assertThat(modulesIn(directory.resolve("pom.xml"), MAIN_DEPENDENCY)).containsExactlyInAnyOrderElementsOf(used);
+    }
+
+    private static List<String> modulesIn(Path file, Pattern pattern) throws IOException {
+        return pattern.matcher(Files.readString(file))
+                .results()
+                .map(match -> match.group(1))
+                .toList();
     }
 
     /** The cache of remote records has files of batches of its own. It shares the classes for such files, and no state of a log. */

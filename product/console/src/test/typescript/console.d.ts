@@ -45,7 +45,7 @@ interface GroupPartition extends Lag {
 }
 interface Broker {
   id: number; running: boolean; controller: boolean; cordoned: boolean; maintenance: boolean; rack: string | null; addresses: string[];
-  leaders: number; replicas: number; behind: number;
+  leaders: number; replicas: number; behind: number; version: string; commit: string;
 }
 interface Disk {
   broker: number; directory: string; online: boolean; totalBytes: number; usableBytes: number; logBytes: number;

@@ -110,6 +110,7 @@ final class MonitoringSetup {
     }
 
     private BrokerRow state() {
+        ProgramVersion program = ProgramVersion.current();
         return new BrokerRow(
                 broker.brokerId(),
                 System.currentTimeMillis(),
@@ -124,7 +125,9 @@ final class MonitoringSetup {
                 config.listeners().stream()
                         .filter(listener -> !isSecure(listener))
                         .map(ListenerConfig::name)
-                        .collect(Collectors.joining(",")));
+                        .collect(Collectors.joining(",")),
+                program.version(),
+                program.commit());
     }
 
     private boolean isSecure(ListenerConfig listener) {

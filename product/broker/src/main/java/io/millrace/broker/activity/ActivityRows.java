@@ -179,6 +179,7 @@ public final class ActivityRows {
      * @param heapBytes the maximum; 0 from a version that reports neither this nor the components after it
      * @param openFilesMax the limit of the process
      * @param insecureListeners names of the listeners that lack TLS or authentication, separated by commas
+     * @param version of its program; empty if unknown, like the commit
      */
     public record BrokerRow(
             int broker,
@@ -189,7 +190,9 @@ public final class ActivityRows {
             long corruptBatches,
             long heapBytes,
             long openFilesMax,
-            String insecureListeners) {}
+            String insecureListeners,
+            String version,
+            String commit) {}
 
     /**
      * The counters of a broker since its start.

@@ -14,7 +14,7 @@ class BrokerChecksTest {
     private final Diagnosis diagnosis = new Diagnosis(finding -> findings.add(finding.level() + " " + finding.text()));
 
     private static BrokerRow broker(int id, long clockMs, long expiryDay) {
-        return new BrokerRow(id, clockMs, "", "", TimeUnit.DAYS.toMillis(expiryDay), 0, 0, 0, "");
+        return new BrokerRow(id, clockMs, "", "", TimeUnit.DAYS.toMillis(expiryDay), 0, 0, 0, "", "", "");
     }
 
     @Test

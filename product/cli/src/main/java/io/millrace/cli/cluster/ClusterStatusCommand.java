@@ -1,7 +1,10 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityReport;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.RepairRow;
+import io.millrace.broker.activity.ReportOperation;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
 import io.millrace.cli.command.AdminCommand;
@@ -9,17 +12,22 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.migration.admin.SuperUsers;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.server.ProgramVersion;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -33,6 +41,7 @@ import picocli.CommandLine.Command;
       pending   It was added, but the other brokers have not reached it yet.
 
     LEVEL is the newest feature level that the broker's program supports.
+    VERSION is the version and commit of that program, from 1.0.0 on.
     METADATA is the broker's role in the metadata quorum: leader, voter or observer.
     The quorum needs a majority of its leader and voters.\
     """, footer = """
@@ -48,10 +57,11 @@ final class ClusterStatusCommand extends AdminCommand {
         FeatureLevels levels = FeatureLevels.of(admin, nodes);
         Set<Integer> cordoned = cordoned(admin, nodes);
         List<RepairRow> repairs = repairs(admin);
+        Map<Integer, ProgramVersion> versions = versions(admin, nodes, levels);
         if (json) {
-            printJson(toJson(cluster, levels, cordoned, repairs));
+            printJson(toJson(cluster, levels, versions, cordoned, repairs));
         } else {
-            print(text(cluster, levels, cordoned)
+            print(text(cluster, levels, versions, cordoned)
                     + repairs.stream().map(row -> row.finding() + ".\n").collect(Collectors.joining())
                     + access(admin));
         }
@@ -63,6 +73,26 @@ final class ClusterStatusCommand extends AdminCommand {
                 .flatMap(report -> report.rows().stream())
                 .filter(row -> !row.kind().equals(RepairRow.HINT))
                 .toList();
+    }
+
+    /** Asks a broker with the newest program, because one before 1.0.0 drops the versions from the report. */
+    private static Map<Integer, ProgramVersion> versions(Admin admin, List<Node> nodes, FeatureLevels levels) {
+        return nodes.stream()
+                .filter(node -> levels.supported().getOrDefault(node.id(), 0) > 0)
+                .max(Comparator.comparing(node -> levels.supported().get(node.id())))
+                .flatMap(node -> brokerReport(admin, node))
+                .stream()
+                .flatMap(report -> report.rows().stream())
+                .filter(row -> !row.version().isEmpty())
+                .collect(Collectors.toMap(BrokerRow::broker, row -> new ProgramVersion(row.version(), row.commit())));
+    }
+
+    private static Optional<ActivityReport<BrokerRow>> brokerReport(Admin admin, Node node) {
+        try {
+            return ReportOperation.find(((ClusterAdmin) admin).at(node), Subject.BROKERS, "", BrokerRow.class);
+        } catch (RetriableException stoppedMeanwhile) {
+            return ActivityClient.find(admin, Subject.BROKERS, "", BrokerRow.class);
+        }
     }
 
     /** Says so if ACLs restrict nobody yet. A user who may not see the ACLs is restricted. */
@@ -83,10 +113,16 @@ final class ClusterStatusCommand extends AdminCommand {
                 .collect(Collectors.toSet());
     }
 
-    static String text(ClusterDescription cluster, FeatureLevels levels, Set<Integer> cordoned) {
-        var table = new Table("BROKER", "ADDRESS", "RACK", "STATE", "LEVEL", "LEADERS", "REPLICAS", "METADATA");
+    static String text(
+            ClusterDescription cluster,
+            FeatureLevels levels,
+            Map<Integer, ProgramVersion> versions,
+            Set<Integer> cordoned) {
+        var table =
+                new Table("BROKER", "ADDRESS", "RACK", "STATE", "LEVEL", "LEADERS", "REPLICAS", "METADATA", "VERSION");
         for (Broker broker : cluster.brokers()) {
             int id = broker.node().id();
+            ProgramVersion program = versions.get(id);
             table.row(
                     id,
                     broker.address(),
@@ -97,7 +133,8 @@ final class ClusterStatusCommand extends AdminCommand {
                     broker.replicas().size(),
                     broker.role() == QuorumRole.NONE
                             ? null
-                            : broker.role().name().toLowerCase(Locale.ROOT));
+                            : broker.role().name().toLowerCase(Locale.ROOT),
+                    program == null ? null : program.text());
         }
         return "Cluster " + cluster.clusterId() + ", feature level " + levels.cluster() + "\n\n" + table.text() + '\n'
                 + partitionHealth(cluster)
@@ -138,7 +175,11 @@ final class ClusterStatusCommand extends AdminCommand {
     }
 
     private static Map<String, @Nullable Object> toJson(
-            ClusterDescription cluster, FeatureLevels levels, Set<Integer> cordoned, List<RepairRow> repairs) {
+            ClusterDescription cluster,
+            FeatureLevels levels,
+            Map<Integer, ProgramVersion> versions,
+            Set<Integer> cordoned,
+            List<RepairRow> repairs) {
         return JsonText.object(
                 "clusterId",
                 cluster.clusterId(),
@@ -146,7 +187,8 @@ final class ClusterStatusCommand extends AdminCommand {
                 levels.cluster(),
                 "brokers",
                 cluster.brokers().stream()
-                        .map(broker -> toJson(broker, levels, cordoned))
+                        .map(broker -> toJson(
+                                broker, levels, versions.get(broker.node().id()), cordoned))
                         .toList(),
                 "partitions",
                 cluster.partitions(),
@@ -166,19 +208,34 @@ final class ClusterStatusCommand extends AdminCommand {
                         .toList());
     }
 
-    private static Map<String, @Nullable Object> toJson(Broker broker, FeatureLevels levels, Set<Integer> cordoned) {
+    private static Map<String, @Nullable Object> toJson(
+            Broker broker, FeatureLevels levels, @Nullable ProgramVersion program, Set<Integer> cordoned) {
         Integer level = levels.supported().get(broker.node().id());
         return JsonText.object(
-                "id", broker.node().id(),
-                "address", broker.address(),
-                "rack", broker.node().rack(),
-                "state", jsonState(broker),
-                "cordoned", cordoned.contains(broker.node().id()),
-                "since", since(broker),
-                "level", level == null ? "-" : level.toString(),
-                "leads", broker.leaders(),
-                "replicas", broker.replicas().size(),
-                "metadata", jsonRole(broker.role()));
+                "id",
+                broker.node().id(),
+                "address",
+                broker.address(),
+                "rack",
+                broker.node().rack(),
+                "state",
+                jsonState(broker),
+                "cordoned",
+                cordoned.contains(broker.node().id()),
+                "since",
+                since(broker),
+                "level",
+                level == null ? "-" : level.toString(),
+                "leads",
+                broker.leaders(),
+                "replicas",
+                broker.replicas().size(),
+                "metadata",
+                jsonRole(broker.role()),
+                "version",
+                program == null ? null : program.version(),
+                "commit",
+                program == null || program.commit().isEmpty() ? null : program.commit());
     }
 
     /** Scripts compare these values, so they stay although the table uses other words. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
+import io.millrace.server.ProgramVersion;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,15 +33,19 @@ class ClusterCommandsTest {
     void statusShowsBrokersAndOfflinePartitions() {
         FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3, 1, 2));
 
-        assertThat(ClusterStatusCommand.text(cluster(List.of(PARTITION)), levels, Set.of(1)))
+        assertThat(ClusterStatusCommand.text(
+                        cluster(List.of(PARTITION)),
+                        levels,
+                        Map.of(0, new ProgramVersion("1.2.3", "0123abcd")),
+                        Set.of(1)))
                 .isEqualTo("""
                     Cluster id, feature level 2
 
-                    BROKER  ADDRESS     RACK  STATE                               LEVEL  LEADERS  REPLICAS  METADATA
-                         0  a:9092      r1    running                                 3        1         1  leader
-                         1  [::1]:9092  -     cordoned                                2        0         0  voter
-                         2  c:9092      -     fenced                                  -        0         0  observer
-                         3  d:9092      -     pending since 1970-01-01T00:00:05Z      -        0         0  -
+                    BROKER  ADDRESS     RACK  STATE                               LEVEL  LEADERS  REPLICAS  METADATA  VERSION
+                         0  a:9092      r1    running                                 3        1         1  leader    1.2.3 (0123abcd)
+                         1  [::1]:9092  -     cordoned                                2        0         0  voter     -
+                         2  c:9092      -     fenced                                  -        0         0  observer  -
+                         3  d:9092      -     pending since 1970-01-01T00:00:05Z      -        0         0  -         -
 
                     Without a leader: 1 partition (orders-1).
                     """);
@@ -50,7 +55,7 @@ class ClusterCommandsTest {
     void statusSuggestsUpgradeIfAllBrokersSupportHigherLevel() {
         FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3));
 
-        assertThat(ClusterStatusCommand.text(cluster(List.of()), levels, Set.of()))
+        assertThat(ClusterStatusCommand.text(cluster(List.of()), levels, Map.of(), Set.of()))
                 .contains("All partitions have a leader", "feature level 3", "millrace cluster upgrade --execute");
     }
 

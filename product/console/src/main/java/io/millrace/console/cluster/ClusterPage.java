@@ -2,6 +2,7 @@ package io.millrace.console.cluster;
 
 import io.millrace.broker.activity.ActivityQuery;
 import io.millrace.broker.activity.ActivityQuery.Subject;
+import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.ActivityRows.DiskRow;
 import io.millrace.broker.activity.ActivityRows.TrafficRow;
 import io.millrace.broker.activity.PartitionStates;
@@ -20,6 +21,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
+import org.jspecify.annotations.Nullable;
 
 /** The overview, and the brokers with their disks. */
 public record ClusterPage(ConsoleView view) {
@@ -82,13 +84,18 @@ public record ClusterPage(ConsoleView view) {
             }
         }
         int controller = view.controllerId();
+        Map<Integer, BrokerRow> processes = new HashMap<>();
+        view.report(Subject.BROKERS, "", BrokerRow.class).rows().forEach(row -> processes.put(row.broker(), row));
         return new JsonObject()
                 .put("clusterId", view.clusterId())
                 .put(
                         "brokers",
                         view.brokers().stream()
                                 .map(broker -> json(
-                                        broker, loads.getOrDefault(broker.id(), new Load()), broker.id() == controller))
+                                        broker,
+                                        loads.getOrDefault(broker.id(), new Load()),
+                                        broker.id() == controller,
+                                        processes.get(broker.id())))
                                 .toList())
                 .put("directories", disks());
     }
@@ -103,7 +110,7 @@ public record ClusterPage(ConsoleView view) {
         }
     }
 
-    private JsonObject json(BrokerRegistration broker, Load load, boolean isController) {
+    private JsonObject json(BrokerRegistration broker, Load load, boolean isController, @Nullable BrokerRow process) {
         return new JsonObject()
                 .put("id", broker.id())
                 .put("running", !broker.fenced())
@@ -111,6 +118,8 @@ public record ClusterPage(ConsoleView view) {
                 .put("cordoned", view.isCordoned(broker))
                 .put("maintenance", view.isInMaintenance(broker))
                 .put("rack", broker.rack())
+                .put("version", process == null ? "" : process.version())
+                .put("commit", process == null ? "" : process.commit())
                 .put(
                         "addresses",
                         broker.endpoints().stream()

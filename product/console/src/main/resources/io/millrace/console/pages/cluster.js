@@ -47,6 +47,7 @@ const brokers = all => table(all, {
     broker.controller && tag('controller'), ' ', broker.cordoned && tag('cordoned', 'warning'), ' ',
     broker.maintenance && tag('maintenance', 'warning')],
   Address: broker => [broker.addresses.map(address => h('div', {}, address)), broker.rack && note(`Rack ${broker.rack}`)],
+  Version: broker => [h('div', {}, broker.version || '–'), broker.commit && note(broker.commit)],
   '#Leaders': broker => number(broker.leaders),
   '#Replicas': broker => number(broker.replicas),
   '#Not in sync': broker => broker.behind ? tag(number(broker.behind), 'warning') : 0,

@@ -1,6 +1,7 @@
 package io.millrace.server.console;
 
 import io.millrace.server.BrokerServer;
+import io.millrace.server.ProgramVersion;
 import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,6 +29,8 @@ class ConsoleMaintenanceTest {
             ConsoleClient console = ConsoleClient.of(http, "http", broker);
             console.awaitText("overview", "is in maintenance since");
             console.awaitText("cluster", "'maintenance':true");
+            console.awaitText(
+                    "cluster", "'version':'" + ProgramVersion.current().version() + "'");
             console.awaitText("changes?since=0", "maintenance started");
         }
     }

@@ -56,7 +56,11 @@ class ProgramIT {
                 .run()
                 .assertSucceeded();
         String millrace = onlyFolder(directory).resolve("bin/millrace").toString();
-        withoutAotCache(millrace, "--version").run().assertSucceeded();
+        assertThat(withoutAotCache(millrace, "--version")
+                        .run()
+                        .assertSucceeded()
+                        .out())
+                .matches("Millrace \\d+\\.\\d+\\.\\d+\\S*( \\(\\p{XDigit}{8,}(-dirty)?\\))?\n");
         String address = "127.0.0.1:" + FreePort.next();
         var broker = withoutAotCache(
                         millrace,

@@ -67,6 +67,7 @@ class RollingUpgradeIT {
             if (controller(admin) == 2) {
                 takeControllerRoleFrom(2, NEW, admin);
             }
+            assertOnlyNewBrokerShowsItsVersion();
             operate(NEW, admin, "first");
 
             restartWithNewProgram(1, admin, load);
@@ -116,6 +117,24 @@ class RollingUpgradeIT {
                                 .allMatch(partition -> partition.isr().size()
                                         == partition.replicas().size()));
         load.awaitProgress();
+    }
+
+    private void assertOnlyNewBrokerShowsItsVersion() {
+        String version = ForkedCommand.of(NEW.toString(), "--version")
+                .run()
+                .assertSucceeded()
+                .out()
+                .strip()
+                .replace("Millrace ", "");
+        if (version.equals("unknown")) {
+            return; // a build without Maven
+        }
+        await().atMost(LIMIT)
+                .untilAsserted(
+                        () -> assertThat(run(NEW, "cluster status").lines().filter(line -> line.endsWith(version)))
+                                .singleElement()
+                                .asString()
+                                .contains(brokers.getLast().bootstrap()));
     }
 
     /** Uses maintenance, so that the commands meet both an old and a new controller. */

@@ -166,6 +166,8 @@ class LayersTest {
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "broker\\.verdict\\..*",
+                "metadata\\.repair\\.(MovePlan|MoveRequest).*",
+                "broker\\.admin\\.(Move|CancelMoves|DescribeMoves)Operation.*",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",
                 "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow)",
                 "broker\\.lag\\.(StartPoint.*|LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition)",

@@ -10,7 +10,7 @@ import java.util.function.Function;
  */
 public record OperationType<Q, R>(String name, Codec<Q> request, Codec<R> response) {
     /** Parsed JSON takes up to 30 times its size. */
-    private static final long JSON_REQUEST_BYTES_MAX = Runtime.getRuntime().maxMemory() / 256;
+    private static final long JSON_REQUEST_BYTES_MAX = Runtime.getRuntime().maxMemory() / 128;
 
     /** A request or response without fields. */
     public record Empty() {}

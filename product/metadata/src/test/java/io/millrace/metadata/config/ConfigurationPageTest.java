@@ -98,7 +98,7 @@ class ConfigurationPageTest {
             %s
             ## Client metrics keys
 
-            The keys of a subscription, with which [clients push their metrics](operations.md#metrics-of-clients). Set them with
+            The keys of a subscription, with which [clients push their metrics](reference/operations.md#metrics-of-clients). Set them with
             `kafka-client-metrics`, or `kafka-configs --entity-type client-metrics`.
 
             | Key | Type | Default | Valid values | Broker key | Description |

@@ -150,6 +150,8 @@ final class ShardRunner<C, R> {
     private void takeTurn() {
         try {
             work();
+        } catch (RejectedExecutionException closed) {
+            LOG.debug("{}: The broker is stopping", name, closed);
         } catch (RuntimeException | Error bug) {
             LOG.error("{}: Unexpected error. The shard is reloaded in {} ms.", name, retryMs, bug);
             reloadAfterError();

@@ -8,6 +8,7 @@ import io.millrace.coordinator.SimulatedLog.Behaviour;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -53,6 +54,23 @@ class ShardRuntimeTest {
         world.settle();
 
         assertThat(reply).isCompletedWithValue("NOT_COORDINATOR");
+    }
+
+    @Test
+    void doesNotReloadAfterTheThreadsHaveStopped() {
+        List<Runnable> loads = new ArrayList<>();
+        ShardEnvironment running = world.environment();
+        var stopping = new ShardEnvironment(log, running.clock(), running.timer(), running.workers(), load -> {
+            loads.add(load);
+            throw new RejectedExecutionException();
+        });
+        try (var late = new ShardRuntime<>(
+                1, new RegisterShard.Factory(), stopping, new ShardLimits(MAX_PENDING, () -> MAX_BATCH))) {
+            late.elect(0, 1);
+            world.settle();
+            world.advance(10_000);
+        }
+        assertThat(loads).hasSize(1);
     }
 
     @Test

@@ -236,6 +236,16 @@ class OperationTableTest {
     }
 
     @Test
+    void auditsResetWithAnyClientId() throws Exception {
+        try (var client = new ClusterAdmin(Map.of("bootstrap.servers", address("PLAINTEXT"), "client.id", "billing"))) {
+            client.alterConsumerGroupOffsets("quiet", Map.of(new TopicPartition("t", 0), new OffsetAndMetadata(0)))
+                    .all()
+                    .get();
+        }
+        assertThat(LINES).anyMatch(line -> line.contains("'OffsetCommit','resource':'group quiet','result':'ok'"));
+    }
+
+    @Test
     void answersUnknownAndMalformedCalls() {
         assertThat(administrator.exchange(new OperationCall("Newer", false, ByteBuffer.allocate(0))))
                 .isEmpty();

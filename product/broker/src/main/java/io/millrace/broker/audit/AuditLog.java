@@ -69,6 +69,19 @@ public final class AuditLog {
         }
     }
 
+    /** A commit that may be a reset, or the work of a consumer that assigns its partitions itself. The same one has one line a minute. */
+    public static void committedWithoutMembership(ClientAccess client, String group) {
+        if (LOG.isInfoEnabled()) {
+            AuditEvent event = event("access", client)
+                    .with("operation", "OffsetCommit")
+                    .with("resource", "group " + group)
+                    .with("result", "ok");
+            if (USES.add(event.text(), nowMs()) != RepeatedEvents.SUPPRESS) {
+                write(event, 0);
+            }
+        }
+    }
+
     /** A connection whose TLS handshake has failed, or whose other end has not proved that it is a broker. */
     public static void handshakeFailed(InetAddress address, String reason) {
         if (LOG.isInfoEnabled()) {

@@ -17,10 +17,12 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
+import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the requests of Kafka that are audited, and records their changes. An operation declares that itself. */
@@ -74,7 +76,10 @@ public final class AuditedRequests<Q extends ApiMessage> extends ForwardingHandl
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
         if (!isChange(context, request)) {
-            return handler.handle(context, request);
+            var response = handler.handle(context, request);
+            return request instanceof OffsetCommitRequestData commit && commit.generationIdOrMemberEpoch() < 0
+                    ? response.whenComplete((result, _) -> auditCommit(context, commit.groupId(), result))
+                    : response;
         }
         ClusterImage before = image.get();
         return handler.handle(context, request).thenApply(response -> {
@@ -88,6 +93,16 @@ public final class AuditedRequests<Q extends ApiMessage> extends ForwardingHandl
             }
             return response;
         });
+    }
+
+    /** A client cannot hide a reset by the choice of its client id. */
+    private static void auditCommit(RequestContext context, String group, @Nullable ApiMessage response) {
+        if (response instanceof OffsetCommitResponseData result
+                && result.topics().stream()
+                        .flatMap(topic -> topic.partitions().stream())
+                        .anyMatch(partition -> partition.errorCode() == Errors.NONE.code())) {
+            AuditLog.committedWithoutMembership(context.access(), group);
+        }
     }
 
     /** False for dry runs, and for the ordinary work of consumers and brokers. */

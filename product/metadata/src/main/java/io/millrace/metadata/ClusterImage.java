@@ -132,106 +132,37 @@ public record ClusterImage(
     }
 
     public ClusterImage withUsers(PMap<String, PMap<ScramMechanism, StoredScramCredential>> newUsers) {
-        return new ClusterImage(
-                version,
-                clusterId,
-                featureLevel,
-                brokers,
-                members,
-                topics,
-                topicNames,
-                configs,
-                nextProducerId,
-                newUsers,
-                access,
-                features,
-                repair,
-                deleted,
-                remote,
-                replicas);
+        return with(version, newUsers, access, features, repair, deleted, remote);
     }
 
     public ClusterImage withAccess(AccessImage newAccess, PMap<String, Integer> newFeatures) {
-        return new ClusterImage(
-                version,
-                clusterId,
-                featureLevel,
-                brokers,
-                members,
-                topics,
-                topicNames,
-                configs,
-                nextProducerId,
-                users,
-                newAccess,
-                newFeatures,
-                repair,
-                deleted,
-                remote,
-                replicas);
+        return with(version, users, newAccess, newFeatures, repair, deleted, remote);
     }
 
     public ClusterImage withRepair(RepairImage newRepair) {
-        return new ClusterImage(
-                version,
-                clusterId,
-                featureLevel,
-                brokers,
-                members,
-                topics,
-                topicNames,
-                configs,
-                nextProducerId,
-                users,
-                access,
-                features,
-                newRepair,
-                deleted,
-                remote,
-                replicas);
+        return with(version, users, access, features, newRepair, deleted, remote);
     }
 
     public ClusterImage withDeleted(DeletedTopics newDeleted) {
-        return new ClusterImage(
-                version,
-                clusterId,
-                featureLevel,
-                brokers,
-                members,
-                topics,
-                topicNames,
-                configs,
-                nextProducerId,
-                users,
-                access,
-                features,
-                repair,
-                newDeleted,
-                remote,
-                replicas);
+        return with(version, users, access, features, repair, newDeleted, remote);
     }
 
     public ClusterImage withRemote(RemoteImage newRemote) {
-        return new ClusterImage(
-                version,
-                clusterId,
-                featureLevel,
-                brokers,
-                members,
-                topics,
-                topicNames,
-                configs,
-                nextProducerId,
-                users,
-                access,
-                features,
-                repair,
-                deleted,
-                newRemote,
-                replicas);
+        return with(version, users, access, features, repair, deleted, newRemote);
     }
 
     public ClusterImage withVersion(long newVersion) {
+        return with(newVersion, users, access, features, repair, deleted, remote);
+    }
+
+    private ClusterImage with(
+            long newVersion,
+            PMap<String, PMap<ScramMechanism, StoredScramCredential>> newUsers,
+            AccessImage newAccess,
+            PMap<String, Integer> newFeatures,
+            RepairImage newRepair,
+            DeletedTopics newDeleted,
+            RemoteImage newRemote) {
         return new ClusterImage(
                 newVersion,
                 clusterId,
@@ -242,12 +173,12 @@ public record ClusterImage(
                 topicNames,
                 configs,
                 nextProducerId,
-                users,
-                access,
-                features,
-                repair,
-                deleted,
-                remote,
+                newUsers,
+                newAccess,
+                newFeatures,
+                newRepair,
+                newDeleted,
+                newRemote,
                 replicas);
     }
 

@@ -22,7 +22,7 @@ import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
 import io.millrace.coordinator.share.ShareCoordinator;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
-import io.millrace.coordinator.transaction.TransactionCoordinatorFactory;
+import io.millrace.coordinator.transaction.TransactionCoordinatorService;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.SchemasTopicRules;
@@ -146,7 +146,7 @@ final class CoordinatorSetup {
                 log.topic(),
                 HandlerSettings.of(values).topicDefaults().transactions().partitions());
         ShardEnvironment environment = environment(log, StateKind.TRANSACTIONS);
-        return TransactionCoordinatorFactory.coordinator(
+        return new TransactionCoordinatorService(
                 CoordinatorSettings.transactions(values, partitions, maxMessageBytes(log.topic())),
                 environment,
                 producerIds::next,

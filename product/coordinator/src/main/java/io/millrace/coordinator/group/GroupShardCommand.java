@@ -7,9 +7,7 @@ import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
 import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
 import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.record.ShareStateTopic;
-import io.millrace.coordinator.group.share.ShareGroupCheck;
 import io.millrace.coordinator.group.share.ShareGroupPartitions;
-import io.millrace.coordinator.group.streams.StreamsGroupCheck;
 import io.millrace.coordinator.group.streams.StreamsHeartbeat;
 import java.util.List;
 import java.util.Set;
@@ -146,14 +144,18 @@ public sealed interface GroupShardCommand {
     /** The shard was loaded from the log. */
     record Loaded() implements GroupShardCommand {}
 
-    /** A scheduled check of a consumer group is due. */
-    record ConsumerGroupCheck(String groupId, ScheduledCheck check) implements GroupShardCommand {}
+    /** A scheduled check is due. It is dropped if the group has another type by then. */
+    sealed interface GroupCheck extends GroupShardCommand {
+        String groupId();
 
-    /** A scheduled check of a share group is due. */
-    record ShareGroupCheckDue(String groupId, ShareGroupCheck check) implements GroupShardCommand {}
+        ScheduledCheck check();
+    }
 
-    /** A scheduled check of a streams group is due. */
-    record StreamsGroupCheckDue(String groupId, StreamsGroupCheck check) implements GroupShardCommand {}
+    record ConsumerGroupCheck(String groupId, ScheduledCheck check) implements GroupCheck {}
+
+    record ShareGroupCheckDue(String groupId, ScheduledCheck check) implements GroupCheck {}
+
+    record StreamsGroupCheckDue(String groupId, ScheduledCheck check) implements GroupCheck {}
 
     /** The session of a classic member, or of a pending member ID, has expired. */
     record SessionTimeout(String groupId, String memberId) implements GroupShardCommand {}

@@ -3,7 +3,10 @@ package io.millrace.coordinator.record;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +19,21 @@ public final class RecordFieldReader {
 
     public RecordFieldReader(ByteBuffer buffer) {
         this.buffer = buffer;
+    }
+
+    /**
+     * Reads the version of a value that has only version 0, and returns a reader of its fields.
+     *
+     * @param kind such as "share group", for the error message
+     */
+    public static RecordFieldReader ofVersion0(ByteBuffer value, String kind) {
+        RecordFieldReader in = new RecordFieldReader(value.duplicate());
+        short version = in.int16();
+        if (version != 0) {
+            throw new MalformedRecordException("Cannot read a " + kind + " record of version " + version
+                    + ": only version 0 is supported. Was it written by a newer version?");
+        }
+        return in;
     }
 
     public byte int8() {
@@ -86,6 +104,38 @@ public final class RecordFieldReader {
         }
         buffer.position(start);
         return arraySize(compact);
+    }
+
+    /** Reads a compact array of compact strings. */
+    public List<String> strings() {
+        return list(() -> string(true));
+    }
+
+    /** Reads a compact array. */
+    public <T> List<T> list(Supplier<T> element) {
+        return elements(arraySize(true), element);
+    }
+
+    /** Reads a compact array, which is empty if it is null. */
+    public <T> List<T> nullableList(Supplier<T> element) {
+        return elements(nullableArraySize(true), element);
+    }
+
+    /** Reads a compact array of structures, and skips the tagged fields of each. */
+    public <T> List<T> structs(Supplier<T> fields) {
+        return list(() -> {
+            T struct = fields.get();
+            skipTaggedFields();
+            return struct;
+        });
+    }
+
+    private static <T> List<T> elements(int count, Supplier<T> element) {
+        List<T> elements = new ArrayList<>();
+        for (int left = count; left > 0; left--) {
+            elements.add(element.get());
+        }
+        return elements;
     }
 
     /** Skips all tagged fields, which this version does not know. */

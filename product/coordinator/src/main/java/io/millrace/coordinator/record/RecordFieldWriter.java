@@ -3,6 +3,8 @@ package io.millrace.coordinator.record;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +70,18 @@ public final class RecordFieldWriter {
     /** @param size number of elements; -1 for a null array, which only some fields allow */
     public RecordFieldWriter arraySize(int size, boolean compact) {
         return compact ? unsignedVarint(size + 1) : int32(size);
+    }
+
+    /** Writes a compact array of compact strings. */
+    public RecordFieldWriter strings(List<String> values) {
+        return list(values, value -> string(value, true));
+    }
+
+    /** Writes a compact array. */
+    public <T> RecordFieldWriter list(List<T> values, Consumer<T> element) {
+        arraySize(values.size(), true);
+        values.forEach(element);
+        return this;
     }
 
     /** Writes one tagged field. The caller writes the number of tagged fields before the first. */

@@ -2,10 +2,10 @@ package io.millrace.coordinator.share;
 
 import io.millrace.coordinator.CoordinatorShardFactory;
 import io.millrace.coordinator.EncodedRecord;
-import io.millrace.coordinator.ShardElectionListener;
 import io.millrace.coordinator.ShardEnvironment;
 import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.metadata.ClusterImage;
 import java.nio.ByteBuffer;
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Stores the delivery state of the share-partitions whose shards this broker leads. Requests for others fail with
  * NOT_COORDINATOR. Safe for any thread.
  */
-public final class ShareCoordinator implements ShareStateStore, ShardElectionListener, AutoCloseable {
+public final class ShareCoordinator extends ShardedCoordinator implements ShareStateStore {
     private final ShardRuntime<ShareStateCommand, ShareStateRecord> runtime;
 
     /** @param partitions number of partitions that {@code __share_group_state} has or will be created with */
@@ -71,27 +71,7 @@ public final class ShareCoordinator implements ShareStateStore, ShardElectionLis
     }
 
     @Override
-    public void onPartitions(int count) {
-        runtime.resize(count);
-    }
-
-    @Override
-    public void onElection(int partition, int leaderEpoch) {
-        runtime.elect(partition, leaderEpoch);
-    }
-
-    @Override
-    public void onResignation(int partition) {
-        runtime.resign(partition);
-    }
-
-    @Override
-    public boolean leads(int partition) {
-        return runtime.leads(partition);
-    }
-
-    @Override
-    public void close() {
-        runtime.close();
+    protected ShardRuntime<?, ?> runtime() {
+        return runtime;
     }
 }

@@ -1,11 +1,9 @@
 package io.millrace.coordinator.share;
 
 import io.millrace.coordinator.CoordinatorShardFactory.KeyValue;
-import io.millrace.coordinator.record.MalformedRecordException;
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -80,12 +78,7 @@ sealed interface ShareStateRecord {
         if (value == null) {
             return type == SNAPSHOT ? Optional.of(new Snapshot(partition, null)) : Optional.empty();
         }
-        RecordFieldReader fields = new RecordFieldReader(value.duplicate());
-        short version = fields.int16();
-        if (version != 0) {
-            throw new MalformedRecordException("Cannot read a share state record of version " + version
-                    + ": only version 0 is supported. Was it written by a newer version?");
-        }
+        RecordFieldReader fields = RecordFieldReader.ofVersion0(value, "share state");
         return Optional.of(type == SNAPSHOT ? snapshot(partition, fields) : update(partition, fields));
     }
 
@@ -119,12 +112,7 @@ sealed interface ShareStateRecord {
     }
 
     private static List<StateBatch> batches(RecordFieldReader in) {
-        List<StateBatch> batches = new ArrayList<>();
-        for (int left = in.arraySize(true); left > 0; left--) {
-            batches.add(new StateBatch(in.int64(), in.int64(), in.int8(), in.int16()));
-            in.skipTaggedFields();
-        }
-        return batches;
+        return in.structs(() -> new StateBatch(in.int64(), in.int64(), in.int8(), in.int16()));
     }
 
     private static int finishedCount(RecordFieldReader in) {

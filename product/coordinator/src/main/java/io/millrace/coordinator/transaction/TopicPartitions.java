@@ -46,10 +46,6 @@ public final class TopicPartitions {
         }
     }
 
-    static boolean contains(SortedMap<String, List<Integer>> partitions, String topic, int index) {
-        return partitions.getOrDefault(topic, List.of()).contains(index);
-    }
-
     static boolean containsAll(SortedMap<String, List<Integer>> all, SortedMap<String, List<Integer>> some) {
         return some.entrySet().stream()
                 .allMatch(topic -> all.getOrDefault(topic.getKey(), List.of()).containsAll(topic.getValue()));

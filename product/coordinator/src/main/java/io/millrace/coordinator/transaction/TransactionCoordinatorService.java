@@ -5,6 +5,7 @@ import io.millrace.coordinator.ShardEnvironment;
 import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardRouter;
 import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
 import io.millrace.coordinator.transaction.TransactionCoordinator.Verified;
@@ -34,7 +35,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Serves requests of transactional producers: validates what needs no transaction, sends each request to the shard that
  * holds the transactional ID, and has markers written for committed decisions. Safe for any thread.
  */
-final class TransactionCoordinatorService implements TransactionCoordinator {
+public final class TransactionCoordinatorService extends ShardedCoordinator implements TransactionCoordinator {
     private final TransactionConfig config;
     private final ShardRuntime<TransactionShardCommand, TransactionShardChange> runtime;
     private final ShardRouter<TransactionShardCommand, TransactionShardChange> router;
@@ -45,19 +46,26 @@ final class TransactionCoordinatorService implements TransactionCoordinator {
     /** Leader epochs of the shards that this broker leads. */
     private final Map<Integer, Integer> leaderEpochs = new ConcurrentHashMap<>();
 
-    TransactionCoordinatorService(
+    /**
+     * Creates a coordinator that leads no shard yet. Closing it does not stop the threads of the environment.
+     *
+     * @param producerIds allocates producer ids
+     */
+    public TransactionCoordinatorService(
             TransactionConfig config,
-            ShardEnvironment ports,
-            ShardLimits limits,
+            ShardEnvironment environment,
             Supplier<CompletableFuture<Long>> producerIds,
             TransactionMarkerWriter markers) {
         this.config = config;
-        this.clock = ports.clock();
+        this.clock = environment.clock();
         this.producerIds = producerIds;
         this.markers = markers;
-        this.commitHold = new CommitHold(ports.timer());
+        this.commitHold = new CommitHold(environment.timer());
         this.runtime = new ShardRuntime<>(
-                config.partitions(), new TransactionCoordinatorShardFactory(config, this::writeMarkers), ports, limits);
+                config.partitions(),
+                new TransactionCoordinatorShardFactory(config, this::writeMarkers),
+                environment,
+                new ShardLimits(config.maxWaitingRequests(), config.maxBatchBytes()));
         this.router = new ShardRouter<>(runtime);
     }
 
@@ -67,25 +75,20 @@ final class TransactionCoordinatorService implements TransactionCoordinator {
     }
 
     @Override
-    public void onPartitions(int count) {
-        runtime.resize(count);
+    protected ShardRuntime<?, ?> runtime() {
+        return runtime;
     }
 
     @Override
     public void onElection(int partition, int leaderEpoch) {
         leaderEpochs.put(partition, leaderEpoch);
-        runtime.elect(partition, leaderEpoch);
-    }
-
-    @Override
-    public boolean leads(int partition) {
-        return runtime.leads(partition);
+        super.onElection(partition, leaderEpoch);
     }
 
     @Override
     public void onResignation(int partition) {
         leaderEpochs.remove(partition);
-        runtime.resign(partition);
+        super.onResignation(partition);
         markers.forget(partition);
     }
 
@@ -250,10 +253,5 @@ final class TransactionCoordinatorService implements TransactionCoordinator {
                                     topic.getValue().stream().map(index -> new TopicPartition(topic.getKey(), index)))
                             .collect(Collectors.toSet());
                 });
-    }
-
-    @Override
-    public void close() {
-        runtime.close();
     }
 }

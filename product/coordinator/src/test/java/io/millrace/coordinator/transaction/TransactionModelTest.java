@@ -76,7 +76,7 @@ class TransactionModelTest {
         Run(long seed) {
             random = new Random(seed);
             partitions = new ModelPartitions(world, random);
-            coordinator = TransactionCoordinatorFactory.coordinator(
+            coordinator = new TransactionCoordinatorService(
                     CONFIG, world.environment(), () -> CompletableFuture.completedFuture(nextProducerId++), partitions);
             for (String id : List.of("a", "a", "b", "b", "c")) {
                 clients.add(new ModelClient(id, coordinator, partitions, owners, random));

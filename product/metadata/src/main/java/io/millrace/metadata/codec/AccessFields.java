@@ -65,12 +65,11 @@ final class AccessFields {
     static AccessImage access(MetadataReader in) {
         boolean enforced = in.bool();
         List<AclBinding> acls = acls(in);
-        Map<ClientQuotaEntity, PMap<String, Double>> quotas = new HashMap<>();
-        in.list(ImageFormatV4.MIN_QUOTA_BYTES, () -> Map.entry(entity(in), HashTreePMap.from(values(in))))
-                .forEach(quota -> quotas.put(quota.getKey(), quota.getValue()));
+        PMap<ClientQuotaEntity, PMap<String, Double>> quotas =
+                in.map(ImageFormatV4.MIN_QUOTA_BYTES, () -> entity(in), () -> HashTreePMap.from(values(in)));
         Map<String, DelegationTokenImage> tokens = new HashMap<>();
         in.list(ImageFormatV4.MIN_TOKEN_BYTES, () -> token(in)).forEach(token -> tokens.put(token.id(), token));
-        return new AccessImage(enforced, HashTreePSet.from(acls), HashTreePMap.from(quotas), HashTreePMap.from(tokens));
+        return new AccessImage(enforced, HashTreePSet.from(acls), quotas, HashTreePMap.from(tokens));
     }
 
     static void writeAcls(MetadataWriter out, Collection<AclBinding> acls) {
@@ -123,39 +122,19 @@ final class AccessFields {
     }
 
     private static ResourceType resourceType(MetadataReader in) {
-        int code = in.int8();
-        ResourceType type = ResourceType.fromCode((byte) code);
-        if (type.isUnknown()) {
-            throw MetadataFormatException.newer("An ACL for resource type " + code);
-        }
-        return type;
+        return in.constant("An ACL for resource type", ResourceType::fromCode, ResourceType.UNKNOWN);
     }
 
     private static PatternType patternType(MetadataReader in) {
-        int code = in.int8();
-        PatternType type = PatternType.fromCode((byte) code);
-        if (type.isUnknown()) {
-            throw MetadataFormatException.newer("An ACL with pattern type " + code);
-        }
-        return type;
+        return in.constant("An ACL with pattern type", PatternType::fromCode, PatternType.UNKNOWN);
     }
 
     private static AclOperation operation(MetadataReader in) {
-        int code = in.int8();
-        AclOperation operation = AclOperation.fromCode((byte) code);
-        if (operation.isUnknown()) {
-            throw MetadataFormatException.newer("An ACL for operation " + code);
-        }
-        return operation;
+        return in.constant("An ACL for operation", AclOperation::fromCode, AclOperation.UNKNOWN);
     }
 
     private static AclPermissionType permission(MetadataReader in) {
-        int code = in.int8();
-        AclPermissionType permission = AclPermissionType.fromCode((byte) code);
-        if (permission.isUnknown()) {
-            throw MetadataFormatException.newer("An ACL with permission type " + code);
-        }
-        return permission;
+        return in.constant("An ACL with permission type", AclPermissionType::fromCode, AclPermissionType.UNKNOWN);
     }
 
     static void write(MetadataWriter out, AlterClientQuotas command) {
@@ -175,9 +154,7 @@ final class AccessFields {
     }
 
     private static void writeEntity(MetadataWriter out, ClientQuotaEntity entity) {
-        out.list(
-                new TreeMap<>(entity.entries()).entrySet(),
-                part -> out.string(part.getKey()).nullableString(part.getValue()));
+        out.map(entity.entries(), (type, name) -> out.string(type).nullableString(name));
     }
 
     private static ClientQuotaEntity entity(MetadataReader in) {
@@ -191,16 +168,12 @@ final class AccessFields {
     }
 
     private static void writeValues(MetadataWriter out, Map<String, Double> values) {
-        out.list(
-                new TreeMap<>(values).entrySet(),
-                value -> out.string(value.getKey()).int64(Double.doubleToLongBits(value.getValue())));
+        out.map(values, (key, value) -> out.string(key).int64(Double.doubleToLongBits(value)));
     }
 
     private static Map<String, Double> values(MetadataReader in) {
-        Map<String, Double> values = new HashMap<>();
-        in.list(ImageFormatV4.MIN_QUOTA_VALUE_BYTES, () -> Map.entry(in.string(), Double.longBitsToDouble(in.int64())))
-                .forEach(value -> values.put(value.getKey(), value.getValue()));
-        return Map.copyOf(values);
+        return Map.copyOf(
+                in.map(ImageFormatV4.MIN_QUOTA_VALUE_BYTES, in::string, () -> Double.longBitsToDouble(in.int64())));
     }
 
     static void writeToken(MetadataWriter out, DelegationTokenImage token) {

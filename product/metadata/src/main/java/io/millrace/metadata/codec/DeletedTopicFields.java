@@ -26,9 +26,7 @@ final class DeletedTopicFields {
     private DeletedTopicFields() {}
 
     static void write(MetadataWriter out, DeletedTopics deleted) {
-        out.list(
-                        new TreeMap<>(deleted.deletions()).entrySet(),
-                        topic -> out.uuid(topic.getKey()).list(topic.getValue(), deletion -> write(out, deletion)))
+        out.map(deleted.deletions(), (id, deletions) -> out.uuid(id).list(deletions, deletion -> write(out, deletion)))
                 .list(new TreeMap<>(deleted.kept()).values(), kept -> {
                     ImageCodec.write(out, kept.topic());
                     out.strings(kept.configs()).int64(kept.deletedMs());

@@ -10,7 +10,6 @@ import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.repair.RepairImage;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -103,10 +102,10 @@ public final class ImageCodec {
                 ? in.list(ImageFormatV1.MIN_BROKER_BYTES, () -> BrokerFields.readV1(in))
                 : in.list(ImageFormatV2.MIN_BROKER_BYTES, () -> BrokerFields.read(in));
         List<TopicImage> topics = in.list(ImageFormatV1.MIN_TOPIC_BYTES, () -> topic(in, isV1));
-        Map<ConfigResource, PMap<String, String>> configs = configs(in);
+        PMap<ConfigResource, PMap<String, String>> configs = in.map(
+                ImageFormatV1.MIN_CONFIG_BYTES, () -> ResourceFields.read(in), () -> HashTreePMap.from(in.strings()));
         List<ClusterMember> members = isV1 ? List.of() : in.list(ImageFormatV2.MIN_MEMBER_BYTES, () -> member(in));
-        ClusterImage image = ClusterImage.of(
-                        version, clusterId, featureLevel, brokers, topics, HashTreePMap.from(configs), nextProducerId)
+        ClusterImage image = ClusterImage.of(version, clusterId, featureLevel, brokers, topics, configs, nextProducerId)
                 .withMembers(members);
         if (format >= ImageFormatV3.VERSION) {
             image = image.withUsers(UserFields.users(in));
@@ -158,15 +157,5 @@ public final class ImageCodec {
                 ? in.list(ImageFormatV1.MIN_PARTITION_BYTES, () -> PartitionFields.readV1(in))
                 : in.list(ImageFormatV2.MIN_PARTITION_BYTES, () -> PartitionFields.read(in));
         return new TopicImage(name, id, TreePVector.from(partitions));
-    }
-
-    private static Map<ConfigResource, PMap<String, String>> configs(MetadataReader in) {
-        Map<ConfigResource, PMap<String, String>> configs = new HashMap<>();
-        in.list(ImageFormatV1.MIN_CONFIG_BYTES, () -> {
-                    ConfigResource resource = ResourceFields.read(in);
-                    return Map.entry(resource, in.strings());
-                })
-                .forEach(entry -> configs.put(entry.getKey(), HashTreePMap.from(entry.getValue())));
-        return configs;
     }
 }

@@ -6,9 +6,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
+import org.pcollections.HashTreePMap;
+import org.pcollections.PMap;
 
 /**
  * Reads the fields that {@link MetadataWriter} has written. Checks each length against the remaining bytes before it allocates memory, and
@@ -39,6 +42,16 @@ final class MetadataReader {
             throw new MetadataFormatException("Damaged metadata: " + value + " instead of a boolean");
         }
         return value == 1;
+    }
+
+    /** Reads the code of one of Kafka's constants. Only a newer version writes one that is unknown here. */
+    <E extends Enum<E>> E constant(String description, Function<Byte, E> byCode, E unknown) {
+        int code = int8();
+        E constant = byCode.apply((byte) code);
+        if (constant.equals(unknown)) {
+            throw MetadataFormatException.newer(description + " " + code);
+        }
+        return constant;
     }
 
     Uuid uuid() {
@@ -78,6 +91,15 @@ final class MetadataReader {
 
     List<Integer> ints() {
         return list(Integer.BYTES, this::int32);
+    }
+
+    /** @param minBytes minimum size of a key with its value */
+    <K, V> PMap<K, V> map(int minBytes, Supplier<K> key, Supplier<V> value) {
+        PMap<K, V> map = HashTreePMap.empty();
+        for (int left = length(minBytes); left > 0; left--) {
+            map = map.plus(key.get(), value.get());
+        }
+        return map;
     }
 
     Map<String, String> strings() {

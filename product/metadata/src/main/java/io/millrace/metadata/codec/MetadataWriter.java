@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -69,10 +70,14 @@ final class MetadataWriter {
     }
 
     /** Writes the entries in the order of their keys. */
+    <K extends Comparable<K>, V> MetadataWriter map(Map<K, V> values, BiConsumer<K, V> writeEntry) {
+        int32(values.size());
+        new TreeMap<>(values).forEach(writeEntry);
+        return this;
+    }
+
     MetadataWriter strings(Map<String, String> values) {
-        return list(
-                new TreeMap<>(values).entrySet(),
-                entry -> string(entry.getKey()).string(entry.getValue()));
+        return map(values, (key, value) -> string(key).string(value));
     }
 
     byte[] toBytes() {

@@ -14,50 +14,32 @@ import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RemotePartition;
 import io.millrace.metadata.remote.RemoteTopic;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.function.Supplier;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /** Reads and writes the state and the commands of tiered storage, in the formats of {@link ImageFormatV6} and {@link CommandFormatV1}. */
 final class RemoteFields {
     private RemoteFields() {}
 
     static void write(MetadataWriter out, RemoteImage remote) {
-        out.list(new TreeMap<>(remote.topics()).entrySet(), topic -> write(out.uuid(topic.getKey()), topic.getValue()))
-                .list(
-                        new TreeMap<>(remote.discarded()).entrySet(),
-                        folder -> out.string(folder.getKey()).int64(folder.getValue()));
+        out.map(remote.topics(), (id, topic) -> write(out.uuid(id), topic))
+                .map(remote.discarded(), (folder, version) -> out.string(folder).int64(version));
         RestorePointFields.write(out, remote.restorePoints());
     }
 
     static RemoteImage image(MetadataReader in) {
         return new RemoteImage(
-                map(in, ImageFormatV6.MIN_TOPIC_BYTES, () -> Map.entry(in.uuid(), topic(in))),
-                map(in, ImageFormatV6.MIN_DISCARDED_BYTES, () -> Map.entry(in.string(), in.int64())),
+                in.map(ImageFormatV6.MIN_TOPIC_BYTES, in::uuid, () -> topic(in)),
+                in.map(ImageFormatV6.MIN_DISCARDED_BYTES, in::string, in::int64),
                 RestorePointFields.points(in));
-    }
-
-    private static <K, V> PMap<K, V> map(MetadataReader in, int minBytes, Supplier<Map.Entry<K, V>> read) {
-        PMap<K, V> map = HashTreePMap.empty();
-        for (Map.Entry<K, V> entry : in.list(minBytes, read)) {
-            map = map.plus(entry.getKey(), entry.getValue());
-        }
-        return map;
     }
 
     private static void write(MetadataWriter out, RemoteTopic topic) {
         out.string(topic.folder())
                 .int64(topic.generation())
-                .list(
-                        new TreeMap<>(topic.partitions()).entrySet(),
-                        partition -> write(out.int32(partition.getKey()), partition.getValue()));
+                .map(topic.partitions(), (index, partition) -> write(out.int32(index), partition));
     }
 
     private static RemoteTopic topic(MetadataReader in) {
-        return new RemoteTopic(
-                in.string(), in.int64(), map(in, MIN_LOG_BYTES, () -> Map.entry(in.int32(), partition(in))));
+        return new RemoteTopic(in.string(), in.int64(), in.map(MIN_LOG_BYTES, in::int32, () -> partition(in)));
     }
 
     private static void write(MetadataWriter out, RemotePartition partition) {

@@ -86,9 +86,7 @@ final class RepairFields {
 
     static void write(MetadataWriter out, RepairImage repair) {
         out.bool(repair.onByDefault());
-        out.list(
-                new TreeMap<>(repair.moves()).entrySet(),
-                topic -> writeMoves(out.uuid(topic.getKey()), topic.getValue()));
+        out.map(repair.moves(), (id, moves) -> writeMoves(out.uuid(id), moves));
         out.list(
                 repair.latestBatch().stream().toList(),
                 batch -> out.int64(batch.version())
@@ -96,30 +94,26 @@ final class RepairFields {
                         .string(batch.reason())
                         .int32(batch.partitions()));
         writeOutages(out, repair.outages());
-        out.list(
-                new TreeMap<>(repair.maintenance()).entrySet(),
-                broker -> out.int32(broker.getKey()).int64(broker.getValue()));
+        out.map(repair.maintenance(), (id, sinceMs) -> out.int32(id).int64(sinceMs));
         out.ints(repair.withFailedDisk().stream().sorted().toList());
     }
 
     private static void writeMoves(MetadataWriter out, Map<Integer, AutomaticMove> moves) {
-        out.list(
-                new TreeMap<>(moves).entrySet(),
-                move -> out.int32(move.getKey())
-                        .int8(KINDS.indexOf(move.getValue().kind()))
-                        .ints(move.getValue().original()));
+        out.map(
+                moves,
+                (partition, move) ->
+                        out.int32(partition).int8(KINDS.indexOf(move.kind())).ints(move.original()));
     }
 
     static RepairImage repair(MetadataReader in) {
         boolean onByDefault = in.bool();
         PMap<Uuid, PMap<Integer, AutomaticMove>> moves =
-                map(in.list(ImageFormatV5.MIN_TOPIC_MOVES_BYTES, () -> Map.entry(in.uuid(), moves(in))));
+                in.map(ImageFormatV5.MIN_TOPIC_MOVES_BYTES, in::uuid, () -> moves(in));
         List<MoveBatch> batches = in.list(
                 ImageFormatV5.MIN_BATCH_BYTES,
                 () -> new MoveBatch(in.int64(), constant(in, KINDS), in.string(), in.int32()));
         List<Outage> outages = outages(in);
-        PMap<Integer, Long> maintenance =
-                map(in.list(ImageFormatV5.MAINTENANCE_BYTES, () -> Map.entry(in.int32(), in.int64())));
+        PMap<Integer, Long> maintenance = in.map(ImageFormatV5.MAINTENANCE_BYTES, in::int32, in::int64);
         return new RepairImage(
                 onByDefault,
                 moves,
@@ -131,9 +125,7 @@ final class RepairFields {
     }
 
     private static PMap<Integer, AutomaticMove> moves(MetadataReader in) {
-        return map(in.list(
-                ImageFormatV5.MIN_MOVE_BYTES,
-                () -> Map.entry(in.int32(), new AutomaticMove(constant(in, KINDS), in.ints()))));
+        return in.map(ImageFormatV5.MIN_MOVE_BYTES, in::int32, () -> new AutomaticMove(constant(in, KINDS), in.ints()));
     }
 
     static MetadataWriter write(MetadataWriter out, MovePlan plan) {
@@ -169,22 +161,16 @@ final class RepairFields {
     static PMap<Integer, MoveRequest> requests(MetadataReader in) {
         Supplier<Progress> result =
                 () -> new Progress(in.bool() ? State.CANCELLED : State.ENDED, in.int32(), in.int32(), in.int64());
-        return map(in.list(ImageFormatV7.MIN_REQUEST_BYTES, () -> {
-            var request = new MoveRequest(
-                    in.int64(),
-                    plan(in),
-                    in.int32(),
-                    in.list(ImageFormatV7.RESULT_BYTES, result).stream().findFirst());
-            return Map.entry(request.plan().broker(), request);
-        }));
-    }
-
-    private static <K, V> PMap<K, V> map(List<Map.Entry<K, V>> entries) {
-        PMap<K, V> map = HashTreePMap.empty();
-        for (Map.Entry<K, V> entry : entries) {
-            map = map.plus(entry.getKey(), entry.getValue());
+        Supplier<MoveRequest> request = () -> new MoveRequest(
+                in.int64(),
+                plan(in),
+                in.int32(),
+                in.list(ImageFormatV7.RESULT_BYTES, result).stream().findFirst());
+        PMap<Integer, MoveRequest> byBroker = HashTreePMap.empty();
+        for (MoveRequest each : in.list(ImageFormatV7.MIN_REQUEST_BYTES, request)) {
+            byBroker = byBroker.plus(each.plan().broker(), each);
         }
-        return map;
+        return byBroker;
     }
 
     private static <E extends Enum<E>> E constant(MetadataReader in, List<E> constants) {

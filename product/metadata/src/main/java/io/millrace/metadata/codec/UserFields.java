@@ -4,11 +4,9 @@ import io.millrace.metadata.MetadataCommand.DeleteScramCredential;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.StoredScramCredential;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.ScramMechanism;
-import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
 
 /** Reads and writes users and their SCRAM credentials, in the formats of {@link CommandFormatV1} and {@link ImageFormatV3}. */
@@ -47,26 +45,15 @@ final class UserFields {
     }
 
     static PMap<String, PMap<ScramMechanism, StoredScramCredential>> users(MetadataReader in) {
-        Map<String, PMap<ScramMechanism, StoredScramCredential>> users = new HashMap<>();
-        in.list(ImageFormatV3.MIN_USER_BYTES, () -> Map.entry(in.string(), credentials(in)))
-                .forEach(user -> users.put(user.getKey(), user.getValue()));
-        return HashTreePMap.from(users);
+        return in.map(ImageFormatV3.MIN_USER_BYTES, in::string, () -> credentials(in));
     }
 
     private static PMap<ScramMechanism, StoredScramCredential> credentials(MetadataReader in) {
-        Map<ScramMechanism, StoredScramCredential> credentials = new HashMap<>();
-        in.list(ImageFormatV3.MIN_CREDENTIAL_BYTES, () -> Map.entry(mechanism(in), credential(in)))
-                .forEach(entry -> credentials.put(entry.getKey(), entry.getValue()));
-        return HashTreePMap.from(credentials);
+        return in.map(ImageFormatV3.MIN_CREDENTIAL_BYTES, () -> mechanism(in), () -> credential(in));
     }
 
     private static ScramMechanism mechanism(MetadataReader in) {
-        int type = in.int8();
-        ScramMechanism mechanism = ScramMechanism.fromType((byte) type);
-        if (mechanism == ScramMechanism.UNKNOWN) {
-            throw MetadataFormatException.newer("SCRAM mechanism " + type);
-        }
-        return mechanism;
+        return in.constant("SCRAM mechanism", ScramMechanism::fromType, ScramMechanism.UNKNOWN);
     }
 
     private static void write(MetadataWriter out, StoredScramCredential credential) {

@@ -1,10 +1,8 @@
 package io.millrace.metadata.config;
 
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.Map;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 
 /**
@@ -49,13 +47,6 @@ public record TopicTiering(
     private static long local(ConfigValues values, String localKey, String wholeKey, boolean copyDisabled) {
         long local = values.longValue(localKey);
         return Math.max(-1, copyDisabled || local == AS_RETENTION ? values.longValue(wholeKey) : local);
-    }
-
-    /** Returns whether a topic has {@code remote.storage.enable=true}. No broker key has a default for it, so all brokers agree. */
-    public static boolean isEnabled(ClusterImage image, String topic) {
-        return isTrue(
-                image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)),
-                TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG);
     }
 
     /** @param ownValues the topic's own configuration */

@@ -1,9 +1,9 @@
 package io.millrace.metadata.local;
 
+import io.millrace.system.Crc32c;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.zip.CRC32C;
 
 /**
  * The header of every file in the metadata directory. Big-endian.
@@ -78,8 +78,6 @@ final class FileHeader {
 
     /** CRC32C of a range of the buffer. Does not move the buffer's position. */
     static int crc(ByteBuffer buffer, int offset, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(buffer.slice(offset, length));
-        return (int) crc.getValue();
+        return Crc32c.of(buffer.slice(offset, length));
     }
 }

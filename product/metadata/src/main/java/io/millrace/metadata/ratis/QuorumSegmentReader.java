@@ -1,11 +1,11 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.local.CorruptMetadataException;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.util.zip.CRC32C;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
@@ -145,9 +145,9 @@ final class QuorumSegmentReader {
         if (length == 0 || length > bytes.limit() - at - CRC_BYTES || bytes.get(at) != TERM_TAG) {
             return -1;
         }
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(start, at + length - start));
-        return bytes.getInt(at + length) == (int) crc.getValue() ? at + length + CRC_BYTES : -1;
+        return bytes.getInt(at + length) == Crc32c.of(bytes.slice(start, at + length - start))
+                ? at + length + CRC_BYTES
+                : -1;
     }
 
     private LogEntryProto entry(int start, int end) throws IOException {

@@ -1,5 +1,6 @@
 package io.millrace.metadata.witness;
 
+import io.millrace.system.Crc32c;
 import io.millrace.system.OsError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,8 +95,6 @@ final class WitnessFile {
                 .put(magic.getBytes(StandardCharsets.US_ASCII))
                 .putInt(FORMAT);
         Arrays.stream(values).forEach(bytes::putLong);
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.slice(0, bytes.position()));
-        return bytes.putInt((int) crc.getValue()).flip();
+        return bytes.putInt(Crc32c.of(bytes.slice(0, bytes.position()))).flip();
     }
 }

@@ -2,10 +2,10 @@ package io.millrace.registry.state;
 
 import io.millrace.coordinator.CoordinatorShardFactory;
 import io.millrace.coordinator.CoordinatorShardFactory.KeyValue;
-import io.millrace.coordinator.ShardElectionListener;
 import io.millrace.coordinator.ShardEnvironment;
 import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.registry.state.RegistryShard.Command;
@@ -18,7 +18,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Keeps the registry's state while this broker leads the only partition of its topic. Safe for any thread. */
-public final class RegistryCoordinator implements RegistryStore, ShardElectionListener, AutoCloseable {
+public final class RegistryCoordinator extends ShardedCoordinator implements RegistryStore {
     private static final int SHARD = 0;
     private static final Counts NONE = new Counts(0, 0);
 
@@ -102,27 +102,7 @@ public final class RegistryCoordinator implements RegistryStore, ShardElectionLi
     }
 
     @Override
-    public void onPartitions(int count) {
-        runtime.resize(count);
-    }
-
-    @Override
-    public void onElection(int partition, int leaderEpoch) {
-        runtime.elect(partition, leaderEpoch);
-    }
-
-    @Override
-    public void onResignation(int partition) {
-        runtime.resign(partition);
-    }
-
-    @Override
-    public boolean leads(int partition) {
-        return runtime.leads(partition);
-    }
-
-    @Override
-    public void close() {
-        runtime.close();
+    protected ShardRuntime<?, ?> runtime() {
+        return runtime;
     }
 }

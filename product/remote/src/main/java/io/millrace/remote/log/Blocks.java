@@ -2,10 +2,10 @@ package io.millrace.remote.log;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /** Reads single blocks of remote segments into memory. */
 public final class Blocks {
@@ -15,9 +15,7 @@ public final class Blocks {
     public static ByteBuffer download(ObjectStore store, String key, SegmentIndex.Block block) throws IOException {
         try (InputStream in = store.get(key, block.position(), block.sizeInBytes())) {
             byte[] bytes = in.readNBytes(block.sizeInBytes());
-            CRC32C crc = new CRC32C();
-            crc.update(bytes);
-            if (bytes.length != block.sizeInBytes() || (int) crc.getValue() != block.crc()) {
+            if (bytes.length != block.sizeInBytes() || Crc32c.of(bytes) != block.crc()) {
                 throw new DamagedObjectException(
                         key, "the block at byte " + block.position() + " does not match its checksum");
             }

@@ -1,6 +1,7 @@
 package io.millrace.remote.log;
 
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.Crc32c;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -12,7 +13,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntFunction;
-import java.util.zip.CRC32C;
 
 /**
  * A kind of small object with a checksum, which is read as a whole. Big-endian.
@@ -98,8 +98,6 @@ public record ObjectFormat(int magic, short version) {
     }
 
     private static int crc(byte[] object) {
-        CRC32C crc = new CRC32C();
-        crc.update(object, CONTENTS, object.length - CONTENTS);
-        return (int) crc.getValue();
+        return Crc32c.of(ByteBuffer.wrap(object).position(CONTENTS));
     }
 }

@@ -28,8 +28,6 @@ public record SegmentIndex(List<Block> blocks, List<AbortedRecords> abortedTrans
     /** "MRSI" */
     private static final ObjectFormat FORMAT = new ObjectFormat(0x4d525349, (short) 1);
 
-    private static final int ELEMENT_HEAP_BYTES = 64;
-
     /**
      * Whole batches: the unit of download and verification.
      *
@@ -77,16 +75,6 @@ public record SegmentIndex(List<Block> blocks, List<AbortedRecords> abortedTrans
             }
         }
         return low;
-    }
-
-    /** Returns an estimate for caches. */
-    public long heapBytes() {
-        return ELEMENT_HEAP_BYTES
-                        * (4L
-                                + blocks.size()
-                                + abortedTransactions.size()
-                                + snapshot.epochs().size())
-                + snapshot.producers().remaining();
     }
 
     void write(ObjectStore store, String key) throws IOException {

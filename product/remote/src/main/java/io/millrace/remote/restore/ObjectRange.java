@@ -3,11 +3,11 @@ package io.millrace.remote.restore;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.Map;
-import java.util.zip.CRC32C;
 
 /**
  * A range of bytes in an object.
@@ -17,12 +17,6 @@ import java.util.zip.CRC32C;
  */
 public record ObjectRange(String key, long position, int size, int crc) {
     private static final int READS_MAX = 3;
-
-    static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
-    }
 
     /** Whether a listing has the object, and it is long enough. */
     public boolean isIn(Map<String, Long> objectSizes) {
@@ -49,7 +43,7 @@ public record ObjectRange(String key, long position, int size, int crc) {
     private ByteBuffer readOnce(ObjectStore store) throws IOException {
         try (InputStream in = store.get(key, position, size)) {
             ByteBuffer bytes = ByteBuffer.wrap(in.readNBytes(size));
-            if (bytes.remaining() != size || crc(bytes) != crc) {
+            if (bytes.remaining() != size || Crc32c.of(bytes) != crc) {
                 throw new DamagedObjectException(
                         key, "the checksum of the bytes from " + position + " on does not match");
             }

@@ -2,9 +2,9 @@ package io.millrace.remote.restore;
 
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -76,7 +76,7 @@ public final class PackCheck {
         try (InputStream in = store.get(key, position, end - position)) {
             for (ObjectRange chunk : chunks) {
                 in.skipNBytes(chunk.position() - position);
-                if (ObjectRange.crc(ByteBuffer.wrap(in.readNBytes(chunk.size()))) != chunk.crc()) {
+                if (Crc32c.of(in.readNBytes(chunk.size())) != chunk.crc()) {
                     suspects.add(chunk);
                 }
                 position = chunk.position() + chunk.size();

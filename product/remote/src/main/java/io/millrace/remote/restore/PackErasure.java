@@ -2,6 +2,7 @@ package io.millrace.remote.restore;
 
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -47,7 +48,7 @@ public final class PackErasure {
             int position = Math.toIntExact(chunk.position());
             ByteBuffer bytes = ByteBuffer.wrap(pack, position, chunk.size());
             // Damage on the way must not replace the intact bytes in the store.
-            erased.position(position).put(ObjectRange.crc(bytes) == chunk.crc() ? bytes : chunk.read(store));
+            erased.position(position).put(Crc32c.of(bytes) == chunk.crc() ? bytes : chunk.read(store));
         }
         if (!Arrays.equals(pack, erased.array())) {
             store.put(key, erased.array());

@@ -1,6 +1,7 @@
 package io.millrace.remote.restore;
 
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.Crc32c;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -57,7 +58,7 @@ public final class PackWriter {
             parts.add(HEADER);
             size = HEADER.length;
         }
-        ObjectRange range = new ObjectRange(key, size, bytes.length, ObjectRange.crc(ByteBuffer.wrap(bytes)));
+        ObjectRange range = new ObjectRange(key, size, bytes.length, Crc32c.of(bytes));
         parts.add(bytes);
         size += bytes.length;
         if (size >= PACK_BYTES) {

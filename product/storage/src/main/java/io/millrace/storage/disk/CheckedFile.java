@@ -1,11 +1,11 @@
 package io.millrace.storage.disk;
 
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 
 /**
  * A kind of small file with a checksum, which is read and replaced as a whole.
@@ -35,7 +35,7 @@ public record CheckedFile(int magic, short version) {
     /** Returns the bytes of a file with these contents. */
     public ByteBuffer bytes(ByteBuffer contents) {
         ByteBuffer bytes = ByteBuffer.allocate(CONTENTS + contents.remaining());
-        bytes.putInt(magic).putShort(version).putInt(crc(contents)).put(contents.duplicate());
+        bytes.putInt(magic).putShort(version).putInt(Crc32c.of(contents)).put(contents.duplicate());
         return bytes.flip();
     }
 
@@ -58,7 +58,7 @@ public record CheckedFile(int magic, short version) {
                     file, "its format version is " + bytes.getShort(VERSION) + " instead of " + version);
         }
         ByteBuffer contents = bytes.slice(CONTENTS, bytes.limit() - CONTENTS);
-        if (crc(contents) != bytes.getInt(CRC)) {
+        if (Crc32c.of(contents) != bytes.getInt(CRC)) {
             throw new CorruptFileException(file, "its checksum does not match");
         }
         return Optional.of(contents);
@@ -90,11 +90,5 @@ public record CheckedFile(int magic, short version) {
             }
             return bytes.flip();
         }
-    }
-
-    private static int crc(ByteBuffer contents) {
-        CRC32C crc = new CRC32C();
-        crc.update(contents.duplicate());
-        return (int) crc.getValue();
     }
 }

@@ -1,7 +1,7 @@
 package io.millrace.storage.journal;
 
+import io.millrace.system.Crc32c;
 import java.nio.ByteBuffer;
-import java.util.zip.CRC32C;
 
 /**
  * The format of a journal file that is written once, by earlier versions: a head, then frames. All numbers are big-endian.
@@ -40,7 +40,7 @@ final class JournalFormatV1 {
     static ByteBuffer head(short version, long generation) {
         ByteBuffer head = ByteBuffer.allocate(HEAD_BYTES);
         head.putInt(MAGIC).putShort(version).putLong(generation);
-        head.putInt(crc(head.slice(0, HEAD_CRC)));
+        head.putInt(Crc32c.of(head.slice(0, HEAD_CRC)));
         return head.flip();
     }
 
@@ -51,12 +51,6 @@ final class JournalFormatV1 {
     static boolean isHead(ByteBuffer bytes, short version) {
         return bytes.getInt(0) == MAGIC
                 && bytes.getShort(4) == version
-                && bytes.getInt(HEAD_CRC) == crc(bytes.slice(0, HEAD_CRC));
-    }
-
-    static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
+                && bytes.getInt(HEAD_CRC) == Crc32c.of(bytes.slice(0, HEAD_CRC));
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.storage.journal;
 
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.Reads;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -59,7 +60,7 @@ public final class JournalReader {
             long generation = JournalFormatV2.generation(head);
             return entries -> JournalFormatV2.crc(generation, entries);
         }
-        return JournalFormatV1.isHead(head) ? JournalFormatV1::crc : null;
+        return JournalFormatV1.isHead(head) ? Crc32c::of : null;
     }
 
     /** Returns the entries of the frame at a position. None without a valid frame. */

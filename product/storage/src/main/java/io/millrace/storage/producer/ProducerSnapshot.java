@@ -1,11 +1,11 @@
 package io.millrace.storage.producer;
 
+import io.millrace.system.Crc32c;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,8 +134,6 @@ public final class ProducerSnapshot {
     }
 
     private static int crc(ByteBuffer file) {
-        CRC32C crc = new CRC32C();
-        crc.update(file.slice(COUNT, file.limit() - COUNT));
-        return (int) crc.getValue();
+        return Crc32c.of(file.slice(COUNT, file.limit() - COUNT));
     }
 }

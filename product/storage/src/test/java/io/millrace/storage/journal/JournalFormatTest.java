@@ -3,6 +3,7 @@ package io.millrace.storage.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.disk.FileDisk;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -59,8 +60,8 @@ class JournalFormatTest {
                         + "0000000000000009" + "0005" + "00000002" + "746f706963" + "abcd");
         ByteBuffer bytes = ByteBuffer.allocate(18 + 8 + entry.length);
         bytes.put(HexFormat.of().parseHex("4d4c4a4e" + "0001" + "0000000000000001"));
-        bytes.putInt(JournalFormatV1.crc(bytes.slice(0, 14)));
-        bytes.putInt(entry.length).putInt(JournalFormatV1.crc(ByteBuffer.wrap(entry)));
+        bytes.putInt(Crc32c.of(bytes.slice(0, 14)));
+        bytes.putInt(entry.length).putInt(Crc32c.of(ByteBuffer.wrap(entry)));
         bytes.put(entry);
         Path file = Files.write(directory.resolve("1.journal"), bytes.array());
         assertThat(positions(file)).containsExactly(7);

@@ -21,7 +21,7 @@ import io.millrace.coordinator.group.share.ShareGroupConfig;
 import io.millrace.coordinator.group.streams.StreamsGroupConfig;
 import io.millrace.coordinator.transaction.TransactionConfig;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
-import io.millrace.coordinator.transaction.TransactionCoordinatorFactory;
+import io.millrace.coordinator.transaction.TransactionCoordinatorService;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
@@ -204,7 +204,7 @@ public final class BrokerComponents {
             ShardEnvironment environment, ProducerIds ids, SimulatedBrokerRequests brokers) {
         TransactionConfig config = new TransactionConfig(
                 COORDINATOR_PARTITIONS, 60_000, TimeUnit.DAYS.toMillis(1), 60_000, () -> 1 << 20, 1_000);
-        return TransactionCoordinatorFactory.coordinator(
+        return new TransactionCoordinatorService(
                 config,
                 environment,
                 ids::next,

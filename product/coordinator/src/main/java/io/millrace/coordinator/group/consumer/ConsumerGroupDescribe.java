@@ -4,9 +4,6 @@ import io.millrace.coordinator.group.record.AssignedPartition;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Assignment;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData.Member;
@@ -49,13 +46,8 @@ public final class ConsumerGroupDescribe {
 
     /** Omits partitions of deleted topics, because the response needs a topic name. */
     private static Assignment assignment(Collection<AssignedPartition> partitions, ClusterTopics topics) {
-        Map<Uuid, List<Integer>> byTopic = new TreeMap<>();
-        partitions.stream()
-                .sorted()
-                .forEach(partition -> byTopic.computeIfAbsent(partition.topicId(), id -> new ArrayList<>())
-                        .add(partition.index()));
         List<TopicPartitions> existing = new ArrayList<>();
-        byTopic.forEach((topicId, indexes) -> {
+        AssignedPartition.byTopic(partitions).forEach((topicId, indexes) -> {
             String name = topics.name(topicId);
             if (name != null) {
                 existing.add(new TopicPartitions()

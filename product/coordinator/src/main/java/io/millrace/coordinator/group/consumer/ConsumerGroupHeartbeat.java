@@ -4,15 +4,11 @@ import io.millrace.coordinator.group.consumer.Reconciliation.ReportedPartitions;
 import io.millrace.coordinator.group.record.AssignedPartition;
 import io.millrace.coordinator.group.record.CurrentAssignmentValue;
 import io.millrace.coordinator.group.record.MemberMetadataValue;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData.Assignment;
@@ -154,13 +150,8 @@ public final class ConsumerGroupHeartbeat {
     }
 
     private static Assignment assignment(Set<AssignedPartition> partitions) {
-        Map<Uuid, List<Integer>> topics = new TreeMap<>();
-        partitions.stream()
-                .sorted()
-                .forEach(partition -> topics.computeIfAbsent(partition.topicId(), id -> new ArrayList<>())
-                        .add(partition.index()));
         return new Assignment()
-                .setTopicPartitions(topics.entrySet().stream()
+                .setTopicPartitions(AssignedPartition.byTopic(partitions).entrySet().stream()
                         .map(topic ->
                                 new TopicPartitions().setTopicId(topic.getKey()).setPartitions(topic.getValue()))
                         .toList());

@@ -1,6 +1,11 @@
 package io.millrace.coordinator.group.record;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -24,5 +29,15 @@ public record AssignedPartition(Uuid topicId, int index) implements Comparable<A
     @Override
     public int compareTo(AssignedPartition other) {
         return ORDER.compare(this, other);
+    }
+
+    /** The indexes of partitions by topic ID, both sorted. */
+    public static Map<Uuid, List<Integer>> byTopic(Collection<AssignedPartition> partitions) {
+        Map<Uuid, List<Integer>> topics = new TreeMap<>();
+        partitions.stream()
+                .sorted()
+                .forEach(partition -> topics.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>())
+                        .add(partition.index()));
+        return topics;
     }
 }

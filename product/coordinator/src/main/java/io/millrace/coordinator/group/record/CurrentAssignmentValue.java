@@ -3,7 +3,6 @@ package io.millrace.coordinator.group.record;
 import io.millrace.coordinator.record.MalformedRecordException;
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
-import java.nio.ByteBuffer;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -35,8 +34,6 @@ public record CurrentAssignmentValue(
     public static final CurrentAssignmentValue NONE =
             new CurrentAssignmentValue(0, 0, MemberState.STABLE, Map.of(), Map.of());
 
-    static final short VERSION = 0;
-
     public CurrentAssignmentValue {
         assigned = Map.copyOf(assigned);
         pendingRevocation = Map.copyOf(pendingRevocation);
@@ -57,13 +54,11 @@ public record CurrentAssignmentValue(
         return owned;
     }
 
-    ByteBuffer write() {
-        RecordFieldWriter out =
-                new RecordFieldWriter().int16(VERSION).int32(memberEpoch).int32(previousMemberEpoch);
-        out.int8(state.code());
+    void write(RecordFieldWriter out) {
+        out.int32(memberEpoch).int32(previousMemberEpoch).int8(state.code());
         PartitionLists.write(out, assigned);
         PartitionLists.write(out, pendingRevocation);
-        return out.unsignedVarint(0).done();
+        out.unsignedVarint(0);
     }
 
     /**

@@ -4,8 +4,6 @@ import io.millrace.coordinator.record.ImmutableBytes;
 import io.millrace.coordinator.record.MalformedRecordException;
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
-import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +47,6 @@ public record MemberMetadataValue(
     public static final MemberMetadataValue EMPTY =
             new MemberMetadataValue(null, null, "", "", List.of(), null, -1, null, null);
 
-    static final short VERSION = 0;
     private static final int CLASSIC_TAG = 0;
     private static final byte PRESENT = 1;
 
@@ -69,19 +66,18 @@ public record MemberMetadataValue(
         topics = List.copyOf(topics);
     }
 
-    ByteBuffer write() {
-        RecordFieldWriter out = new RecordFieldWriter().int16(VERSION);
+    void write(RecordFieldWriter out) {
         out.string(instanceId, true).string(rackId, true);
-        out.string(clientId, true).string(clientHost, true).arraySize(topics.size(), true);
-        topics.forEach(topic -> out.string(topic, true));
+        out.string(clientId, true).string(clientHost, true).strings(topics);
         out.string(regex, true).int32(rebalanceTimeoutMs).string(assignor, true);
         if (classic == null) {
-            return out.unsignedVarint(0).done();
+            out.unsignedVarint(0);
+        } else {
+            out.unsignedVarint(1).tagged(CLASSIC_TAG, classicFields(classic));
         }
-        return out.unsignedVarint(1).tagged(CLASSIC_TAG, write(classic)).done();
     }
 
-    private static RecordFieldWriter write(ClassicMetadata classic) {
+    private static RecordFieldWriter classicFields(ClassicMetadata classic) {
         RecordFieldWriter out = new RecordFieldWriter().int8(PRESENT).int32(classic.sessionTimeoutMs());
         out.arraySize(classic.protocols().size(), true);
         classic.protocols()
@@ -101,10 +97,7 @@ public record MemberMetadataValue(
         String rackId = in.nullableString(true);
         String clientId = in.string(true);
         String clientHost = in.string(true);
-        List<String> topics = new ArrayList<>();
-        for (int left = in.arraySize(true); left > 0; left--) {
-            topics.add(in.string(true));
-        }
+        List<String> topics = in.strings();
         String regex = in.nullableString(true);
         int rebalanceTimeoutMs = in.int32();
         String assignor = in.nullableString(true);
@@ -119,11 +112,7 @@ public record MemberMetadataValue(
             return null;
         }
         int sessionTimeoutMs = in.int32();
-        List<ClassicProtocol> protocols = new ArrayList<>();
-        for (int left = in.arraySize(true); left > 0; left--) {
-            protocols.add(new ClassicProtocol(in.string(true), in.bytes(true)));
-            in.skipTaggedFields();
-        }
+        List<ClassicProtocol> protocols = in.structs(() -> new ClassicProtocol(in.string(true), in.bytes(true)));
         in.skipTaggedFields();
         return new ClassicMetadata(sessionTimeoutMs, protocols);
     }

@@ -3,13 +3,11 @@ package io.millrace.coordinator.group.record;
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -27,45 +25,39 @@ final class PartitionLists {
 
     private PartitionLists() {}
 
-    static void write(RecordFieldWriter out, Collection<AssignedPartition> partitions) {
-        Map<Uuid, List<AssignedPartition>> topics = byTopic(partitions);
+    /** Writes the value of a target assignment. */
+    static void writeTarget(Set<AssignedPartition> partitions, RecordFieldWriter out) {
+        write(out, partitions);
+        out.unsignedVarint(0);
+    }
+
+    static void write(RecordFieldWriter out, Set<AssignedPartition> partitions) {
+        Map<Uuid, List<Integer>> topics = AssignedPartition.byTopic(partitions);
         out.arraySize(topics.size(), true);
-        topics.forEach((topicId, partitionsOfTopic) -> {
-            writeIndexes(out, topicId, partitionsOfTopic);
-            out.unsignedVarint(0);
-        });
+        topics.forEach((id, indexes) -> out.uuid(id).list(indexes, out::int32).unsignedVarint(0));
     }
 
     static void write(RecordFieldWriter out, Map<AssignedPartition, Integer> epochs) {
-        Map<Uuid, List<AssignedPartition>> topics = byTopic(epochs.keySet());
+        Map<Uuid, List<Integer>> topics = AssignedPartition.byTopic(epochs.keySet());
         out.arraySize(topics.size(), true);
-        topics.forEach((topicId, partitionsOfTopic) -> {
-            writeIndexes(out, topicId, partitionsOfTopic);
-            RecordFieldWriter epochList = new RecordFieldWriter().arraySize(partitionsOfTopic.size(), true);
-            partitionsOfTopic.forEach(partition -> epochList.int32(epochs.getOrDefault(partition, 0)));
-            out.unsignedVarint(1).tagged(EPOCHS_TAG, epochList);
+        topics.forEach((id, indexes) -> {
+            RecordFieldWriter epochList = new RecordFieldWriter();
+            epochList.list(indexes, index -> epochList.int32(epochs.getOrDefault(new AssignedPartition(id, index), 0)));
+            out.uuid(id).list(indexes, out::int32).unsignedVarint(1).tagged(EPOCHS_TAG, epochList);
         });
     }
 
-    private static Map<Uuid, List<AssignedPartition>> byTopic(Collection<AssignedPartition> partitions) {
-        Map<Uuid, List<AssignedPartition>> topics = new TreeMap<>();
-        partitions.stream()
-                .sorted()
-                .forEach(partition -> topics.computeIfAbsent(partition.topicId(), topicId -> new ArrayList<>())
-                        .add(partition));
-        return topics;
-    }
-
-    private static void writeIndexes(RecordFieldWriter out, Uuid topicId, List<AssignedPartition> partitions) {
-        out.uuid(topicId).arraySize(partitions.size(), true);
-        partitions.forEach(partition -> out.int32(partition.index()));
+    static Set<AssignedPartition> readTarget(RecordFieldReader in) {
+        Set<AssignedPartition> partitions = read(in);
+        in.skipTaggedFields();
+        return partitions;
     }
 
     static Set<AssignedPartition> read(RecordFieldReader in) {
         Set<AssignedPartition> partitions = new HashSet<>();
         for (int topics = in.arraySize(true); topics > 0; topics--) {
             Uuid topicId = in.uuid();
-            readInts(in).forEach(index -> partitions.add(new AssignedPartition(topicId, index)));
+            in.nullableList(in::int32).forEach(index -> partitions.add(new AssignedPartition(topicId, index)));
             in.skipTaggedFields();
         }
         return partitions;
@@ -76,9 +68,9 @@ final class PartitionLists {
         Map<AssignedPartition, Integer> epochs = new HashMap<>();
         for (int topics = in.arraySize(true); topics > 0; topics--) {
             Uuid topicId = in.uuid();
-            List<Integer> indexes = readInts(in);
+            List<Integer> indexes = in.nullableList(in::int32);
             List<Integer> epochList = new ArrayList<>();
-            in.taggedField(EPOCHS_TAG, () -> epochList.addAll(readInts(in)));
+            in.taggedField(EPOCHS_TAG, () -> epochList.addAll(in.nullableList(in::int32)));
             for (int i = 0; i < indexes.size(); i++) {
                 epochs.put(
                         new AssignedPartition(topicId, indexes.get(i)),
@@ -86,13 +78,5 @@ final class PartitionLists {
             }
         }
         return epochs;
-    }
-
-    private static List<Integer> readInts(RecordFieldReader in) {
-        List<Integer> values = new ArrayList<>();
-        for (int left = Math.max(0, in.nullableArraySize(true)); left > 0; left--) {
-            values.add(in.int32());
-        }
-        return values;
     }
 }

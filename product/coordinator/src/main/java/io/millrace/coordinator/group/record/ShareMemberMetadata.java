@@ -1,5 +1,7 @@
 package io.millrace.coordinator.group.record;
 
+import io.millrace.coordinator.record.RecordFieldReader;
+import io.millrace.coordinator.record.RecordFieldWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,5 +16,14 @@ public record ShareMemberMetadata(@Nullable String rackId, String clientId, Stri
 
     public ShareMemberMetadata {
         topics = List.copyOf(topics);
+    }
+
+    void write(RecordFieldWriter out) {
+        out.string(rackId, true).string(clientId, true).string(clientHost, true);
+        out.strings(topics).unsignedVarint(0);
+    }
+
+    static ShareMemberMetadata read(RecordFieldReader in) {
+        return new ShareMemberMetadata(in.nullableString(true), in.string(true), in.string(true), in.strings());
     }
 }

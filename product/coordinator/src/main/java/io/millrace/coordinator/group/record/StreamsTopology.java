@@ -2,7 +2,6 @@ package io.millrace.coordinator.group.record;
 
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -80,10 +79,10 @@ public record StreamsTopology(int epoch, List<Subtopology> subtopologies) {
 
         private void write(RecordFieldWriter out) {
             out.string(id, true);
-            writeStrings(out, sourceTopics);
-            writeStrings(out, List.of());
+            out.strings(sourceTopics);
+            out.strings(List.of());
             writeTopics(out, changelogs);
-            writeStrings(out, repartitionSinks);
+            out.strings(repartitionSinks);
             writeTopics(out, repartitionSources);
             out.arraySize(copartitioned.size(), true);
             copartitioned.stream()
@@ -103,16 +102,15 @@ public record StreamsTopology(int epoch, List<Subtopology> subtopologies) {
 
         private static void writeIndexes(RecordFieldWriter out, List<String> topics, Collection<String> group) {
             List<String> present = group.stream().filter(topics::contains).toList();
-            out.arraySize(present.size(), true);
-            present.forEach(name -> out.int16(topics.indexOf(name)));
+            out.list(present, name -> out.int16(topics.indexOf(name)));
         }
 
         private static Subtopology read(RecordFieldReader in) {
             String id = in.string(true);
-            List<String> sourceTopics = readStrings(in);
-            readStrings(in);
+            List<String> sourceTopics = in.strings();
+            in.strings();
             List<InternalTopic> changelogs = readTopics(in);
-            List<String> repartitionSinks = readStrings(in);
+            List<String> repartitionSinks = in.strings();
             List<InternalTopic> repartitionSources = readTopics(in);
             Set<Set<String>> copartitioned = new HashSet<>();
             for (int left = in.arraySize(true); left > 0; left--) {
@@ -166,32 +164,15 @@ public record StreamsTopology(int epoch, List<Subtopology> subtopologies) {
     }
 
     void write(RecordFieldWriter out) {
-        out.int32(epoch).arraySize(subtopologies.size(), true);
-        subtopologies.forEach(subtopology -> subtopology.write(out));
+        out.int32(epoch).list(subtopologies, subtopology -> subtopology.write(out));
         out.unsignedVarint(0);
     }
 
     static StreamsTopology read(RecordFieldReader in) {
         int epoch = in.int32();
-        List<Subtopology> subtopologies = new ArrayList<>();
-        for (int left = in.arraySize(true); left > 0; left--) {
-            subtopologies.add(Subtopology.read(in));
-        }
+        List<Subtopology> subtopologies = in.list(() -> Subtopology.read(in));
         in.skipTaggedFields();
         return new StreamsTopology(epoch, subtopologies);
-    }
-
-    private static void writeStrings(RecordFieldWriter out, List<String> values) {
-        out.arraySize(values.size(), true);
-        values.forEach(value -> out.string(value, true));
-    }
-
-    private static List<String> readStrings(RecordFieldReader in) {
-        List<String> values = new ArrayList<>();
-        for (int left = in.arraySize(true); left > 0; left--) {
-            values.add(in.string(true));
-        }
-        return values;
     }
 
     private static void writeTopics(RecordFieldWriter out, List<InternalTopic> topics) {
@@ -204,15 +185,7 @@ public record StreamsTopology(int epoch, List<Subtopology> subtopologies) {
     }
 
     private static List<InternalTopic> readTopics(RecordFieldReader in) {
-        List<InternalTopic> topics = new ArrayList<>();
-        for (int left = in.arraySize(true); left > 0; left--) {
-            String name = in.string(true);
-            int partitions = in.int32();
-            short replicationFactor = in.int16();
-            topics.add(new InternalTopic(name, partitions, replicationFactor, readPairs(in)));
-            in.skipTaggedFields();
-        }
-        return topics;
+        return in.structs(() -> new InternalTopic(in.string(true), in.int32(), in.int16(), readPairs(in)));
     }
 
     static void writePairs(RecordFieldWriter out, Map<String, String> pairs) {

@@ -3,14 +3,11 @@ package io.millrace.coordinator.group.record;
 import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * The format of task lists in records of streams groups, grouped by subtopology.
@@ -27,47 +24,32 @@ final class TaskLists {
 
     private TaskLists() {}
 
-    static void write(RecordFieldWriter out, StreamsTasks tasks) {
+    /** Writes the value of a target assignment. */
+    static void writeTarget(StreamsTasks tasks, RecordFieldWriter out) {
         write(out, tasks.active());
         write(out, tasks.standby());
         write(out, tasks.warmup());
+        out.unsignedVarint(0);
     }
 
     /** @param epochs member epochs of the active tasks */
     static void write(RecordFieldWriter out, StreamsTasks tasks, Map<StreamsTask, Integer> epochs) {
-        Map<String, List<StreamsTask>> active = bySubtopology(tasks.active());
+        Map<String, List<Integer>> active = StreamsTask.bySubtopology(tasks.active());
         out.arraySize(active.size(), true);
-        active.forEach((subtopology, tasksOfSubtopology) -> {
-            writePartitions(out, subtopology, tasksOfSubtopology);
-            RecordFieldWriter epochList = new RecordFieldWriter().arraySize(tasksOfSubtopology.size(), true);
-            tasksOfSubtopology.forEach(task -> epochList.int32(epochs.getOrDefault(task, 0)));
-            out.unsignedVarint(1).tagged(EPOCHS_TAG, epochList);
+        active.forEach((id, indexes) -> {
+            RecordFieldWriter epochList = new RecordFieldWriter();
+            epochList.list(indexes, index -> epochList.int32(epochs.getOrDefault(new StreamsTask(id, index), 0)));
+            out.string(id, true).list(indexes, out::int32).unsignedVarint(1).tagged(EPOCHS_TAG, epochList);
         });
         write(out, tasks.standby());
         write(out, tasks.warmup());
     }
 
-    private static void write(RecordFieldWriter out, Collection<StreamsTask> tasks) {
-        Map<String, List<StreamsTask>> subtopologies = bySubtopology(tasks);
+    private static void write(RecordFieldWriter out, Set<StreamsTask> tasks) {
+        Map<String, List<Integer>> subtopologies = StreamsTask.bySubtopology(tasks);
         out.arraySize(subtopologies.size(), true);
-        subtopologies.forEach((subtopology, tasksOfSubtopology) -> {
-            writePartitions(out, subtopology, tasksOfSubtopology);
-            out.unsignedVarint(0);
-        });
-    }
-
-    private static Map<String, List<StreamsTask>> bySubtopology(Collection<StreamsTask> tasks) {
-        Map<String, List<StreamsTask>> subtopologies = new TreeMap<>();
-        new TreeSet<>(tasks)
-                .forEach(task -> subtopologies
-                        .computeIfAbsent(task.subtopology(), _ -> new ArrayList<>())
-                        .add(task));
-        return subtopologies;
-    }
-
-    private static void writePartitions(RecordFieldWriter out, String subtopology, List<StreamsTask> tasks) {
-        out.string(subtopology, true).arraySize(tasks.size(), true);
-        tasks.forEach(task -> out.int32(task.partition()));
+        subtopologies.forEach(
+                (id, indexes) -> out.string(id, true).list(indexes, out::int32).unsignedVarint(0));
     }
 
     static StreamsTasks read(RecordFieldReader in) {
@@ -90,9 +72,9 @@ final class TaskLists {
         Map<StreamsTask, Integer> tasks = new HashMap<>();
         for (int subtopologies = in.arraySize(true); subtopologies > 0; subtopologies--) {
             String subtopology = in.string(true);
-            List<Integer> partitions = readInts(in);
+            List<Integer> partitions = in.nullableList(in::int32);
             List<Integer> epochs = new ArrayList<>();
-            in.taggedField(EPOCHS_TAG, () -> epochs.addAll(readInts(in)));
+            in.taggedField(EPOCHS_TAG, () -> epochs.addAll(in.nullableList(in::int32)));
             for (int i = 0; i < partitions.size(); i++) {
                 tasks.put(
                         new StreamsTask(subtopology, partitions.get(i)),
@@ -100,13 +82,5 @@ final class TaskLists {
             }
         }
         return tasks;
-    }
-
-    private static List<Integer> readInts(RecordFieldReader in) {
-        List<Integer> values = new ArrayList<>();
-        for (int left = Math.max(0, in.nullableArraySize(true)); left > 0; left--) {
-            values.add(in.int32());
-        }
-        return values;
     }
 }

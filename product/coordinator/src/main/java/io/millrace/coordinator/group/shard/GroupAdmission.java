@@ -7,20 +7,17 @@ import io.millrace.coordinator.group.GroupShardCommand.CommitInTransaction;
 import io.millrace.coordinator.group.GroupShardCommand.CommitOffsets;
 import io.millrace.coordinator.group.GroupShardCommand.ConsumerGroupCheck;
 import io.millrace.coordinator.group.GroupShardCommand.ConsumerHeartbeat;
+import io.millrace.coordinator.group.GroupShardCommand.GroupCheck;
 import io.millrace.coordinator.group.GroupShardCommand.Join;
 import io.millrace.coordinator.group.GroupShardCommand.Leave;
-import io.millrace.coordinator.group.GroupShardCommand.ShareGroupCheckDue;
 import io.millrace.coordinator.group.GroupShardCommand.ShareHeartbeat;
-import io.millrace.coordinator.group.GroupShardCommand.StreamsGroupCheckDue;
 import io.millrace.coordinator.group.GroupShardCommand.StreamsHeartbeatRequest;
 import io.millrace.coordinator.group.GroupShardCommand.Sync;
 import io.millrace.coordinator.group.consumer.ScheduledCheck;
-import io.millrace.coordinator.group.share.ShareGroupCheck;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupFootprint;
 import io.millrace.coordinator.group.state.GroupStore;
-import io.millrace.coordinator.group.streams.StreamsGroupCheck;
 import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,20 +77,12 @@ final class GroupAdmission {
             case Sync sync ->
                 Optional.of(resumable(REBALANCE, store, sync.request().groupId()));
             case Leave _ -> Optional.of(REMOVAL);
-            case ConsumerGroupCheck due ->
+            case GroupCheck due ->
                 ofCheck(
                         store,
                         due.groupId(),
                         due.check() instanceof ScheduledCheck.SessionTimeout
                                 || due.check() instanceof ScheduledCheck.RebalanceTimeout);
-            case ShareGroupCheckDue due ->
-                ofCheck(store, due.groupId(), due.check() instanceof ShareGroupCheck.SessionTimeout);
-            case StreamsGroupCheckDue due ->
-                ofCheck(
-                        store,
-                        due.groupId(),
-                        due.check() instanceof StreamsGroupCheck.SessionTimeout
-                                || due.check() instanceof StreamsGroupCheck.RebalanceTimeout);
             default -> Optional.empty();
         };
     }

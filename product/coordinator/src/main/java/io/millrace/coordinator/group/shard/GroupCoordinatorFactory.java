@@ -5,11 +5,11 @@ import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardRuntime;
 import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
-import io.millrace.coordinator.group.GroupShardCommand;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
-import io.millrace.coordinator.group.state.GroupShardChange;
+import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Creates group coordinators. */
@@ -38,12 +38,7 @@ public final class GroupCoordinatorFactory {
             ShardEnvironment environment,
             GroupContextSource contextSource,
             ShareStateStore shareStates) {
-        return new GroupCoordinatorService(
-                config,
-                runtime(config, environment, contextSource),
-                () -> UUID.randomUUID().toString(),
-                new ConsumerHeartbeatValidation(contextSource, environment.loader()),
-                shareStates);
+        return coordinator(config, environment, () -> UUID.randomUUID().toString(), contextSource, shareStates);
     }
 
     /**
@@ -57,19 +52,22 @@ public final class GroupCoordinatorFactory {
             ShardEnvironment environment,
             Supplier<String> memberIds,
             GroupContextSource contextSource) {
-        return new GroupCoordinatorService(
-                config,
-                runtime(config, environment, contextSource),
-                memberIds,
-                new ConsumerHeartbeatValidation(contextSource, environment.loader()));
+        ShareStateStore noState = _ -> CompletableFuture.completedFuture(ShareStateResult.DONE);
+        return coordinator(config, environment, memberIds, contextSource, noState);
     }
 
-    private static ShardRuntime<GroupShardCommand, GroupShardChange> runtime(
-            GroupConfig config, ShardEnvironment environment, GroupContextSource contextSource) {
-        return new ShardRuntime<>(
+    private static GroupCoordinator coordinator(
+            GroupConfig config,
+            ShardEnvironment environment,
+            Supplier<String> memberIds,
+            GroupContextSource contextSource,
+            ShareStateStore shareStates) {
+        var runtime = new ShardRuntime<>(
                 config.offsetsTopicPartitions(),
                 new GroupCoordinatorShardFactory(config, contextSource),
                 environment,
                 new ShardLimits(config.maxWaitingRequests(), config.maxBatchBytes()));
+        var validation = new ConsumerHeartbeatValidation(contextSource, environment.loader());
+        return new GroupCoordinatorService(config, runtime, memberIds, validation, shareStates);
     }
 }

@@ -4,6 +4,7 @@ import io.millrace.coordinator.EncodedRecord;
 import io.millrace.coordinator.ReplyHandle;
 import io.millrace.coordinator.ShardRouter;
 import io.millrace.coordinator.ShardRuntime;
+import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
@@ -67,7 +68,7 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
  * Serves the requests of the group protocols: checks what does not depend on the state of the group, sends each request
  * to the shard that stores the group, and combines the replies of several shards. Safe for any thread.
  */
-public final class GroupCoordinatorService implements GroupCoordinator {
+public final class GroupCoordinatorService extends ShardedCoordinator implements GroupCoordinator {
     private static final int FIRST_VERSION_WITH_NULL_PROTOCOL = 7;
     /**
      * How many characters of a client ID its member IDs contain. Member IDs must not exceed the maximum length of a
@@ -81,19 +82,6 @@ public final class GroupCoordinatorService implements GroupCoordinator {
     private final Supplier<String> memberIds;
     private final ConsumerHeartbeatValidation heartbeatValidation;
     private final ShareStateStore shareStates;
-
-    public GroupCoordinatorService(
-            GroupConfig config,
-            ShardRuntime<GroupShardCommand, GroupShardChange> runtime,
-            Supplier<String> memberIds,
-            ConsumerHeartbeatValidation heartbeatValidation) {
-        this(
-                config,
-                runtime,
-                memberIds,
-                heartbeatValidation,
-                request -> CompletableFuture.completedFuture(ShareStateResult.DONE));
-    }
 
     /** @param shareStates the delivery state of share groups, which is deleted with them */
     public GroupCoordinatorService(
@@ -116,23 +104,8 @@ public final class GroupCoordinatorService implements GroupCoordinator {
     }
 
     @Override
-    public void onPartitions(int count) {
-        runtime.resize(count);
-    }
-
-    @Override
-    public void onElection(int partition, int leaderEpoch) {
-        runtime.elect(partition, leaderEpoch);
-    }
-
-    @Override
-    public boolean leads(int partition) {
-        return runtime.leads(partition);
-    }
-
-    @Override
-    public void onResignation(int partition) {
-        runtime.resign(partition);
+    protected ShardRuntime<?, ?> runtime() {
+        return runtime;
     }
 
     @Override
@@ -431,10 +404,5 @@ public final class GroupCoordinatorService implements GroupCoordinator {
                 new EncodedRecord.EndOfTransaction(producerId, producerEpoch, marker, terms);
         return runtime.submit(
                 partition, error -> error, replyHandle -> new GroupShardCommand.EndTransaction(end, replyHandle));
-    }
-
-    @Override
-    public void close() {
-        runtime.close();
     }
 }

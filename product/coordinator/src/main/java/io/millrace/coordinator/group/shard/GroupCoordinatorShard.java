@@ -181,8 +181,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
             case ConsumerGroup group when group.isEmpty() -> classicGroups.joinEmptyGroup(group, command, now);
             case ConsumerGroup group -> consumerGroups.join(group, command, now);
             case StreamsGroup group when group.isEmpty() -> classicGroups.joinEmptyGroup(group, command, now);
-            case StreamsGroup group -> inconsistentProtocol(command);
-            case ShareGroup group -> inconsistentProtocol(command);
+            case ShareGroup _, StreamsGroup _ -> inconsistentProtocol(command);
             case null -> classicGroups.join(null, command, now);
         };
     }
@@ -197,8 +196,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         return switch (store.group(command.request().groupId())) {
             case ClassicGroup group -> classicGroups.sync(group, command, now);
             case ConsumerGroup group -> consumerGroups.sync(group, command, now);
-            case ShareGroup group -> classicGroups.sync(null, command, now);
-            case StreamsGroup group -> classicGroups.sync(null, command, now);
+            case ShareGroup _, StreamsGroup _ -> classicGroups.sync(null, command, now);
             case null -> classicGroups.sync(null, command, now);
         };
     }
@@ -207,8 +205,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         return switch (store.group(command.request().groupId())) {
             case ClassicGroup group -> classicGroups.heartbeat(group, command, now);
             case ConsumerGroup group -> consumerGroups.heartbeat(group, command, now);
-            case ShareGroup group -> classicGroups.heartbeat(null, command, now);
-            case StreamsGroup group -> classicGroups.heartbeat(null, command, now);
+            case ShareGroup _, StreamsGroup _ -> classicGroups.heartbeat(null, command, now);
             case null -> classicGroups.heartbeat(null, command, now);
         };
     }
@@ -217,8 +214,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         return switch (store.group(command.request().groupId())) {
             case ClassicGroup group -> classicGroups.leave(group, command, now);
             case ConsumerGroup group -> consumerGroups.leave(group, command, now);
-            case ShareGroup group -> classicGroups.leave(null, command, now);
-            case StreamsGroup group -> classicGroups.leave(null, command, now);
+            case ShareGroup _, StreamsGroup _ -> classicGroups.leave(null, command, now);
             case null -> classicGroups.leave(null, command, now);
         };
     }

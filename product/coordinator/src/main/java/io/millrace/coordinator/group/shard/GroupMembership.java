@@ -1,21 +1,17 @@
 package io.millrace.coordinator.group.shard;
 
 import io.millrace.coordinator.group.GroupShardCommand;
-import io.millrace.coordinator.group.GroupShardCommand.ConsumerGroupCheck;
+import io.millrace.coordinator.group.GroupShardCommand.GroupCheck;
 import io.millrace.coordinator.group.GroupShardCommand.JoinTimeout;
 import io.millrace.coordinator.group.GroupShardCommand.SessionTimeout;
-import io.millrace.coordinator.group.GroupShardCommand.ShareGroupCheckDue;
-import io.millrace.coordinator.group.GroupShardCommand.StreamsGroupCheckDue;
 import io.millrace.coordinator.group.GroupShardCommand.SyncTimeout;
 import io.millrace.coordinator.group.consumer.ScheduledCheck;
-import io.millrace.coordinator.group.share.ShareGroupCheck;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.ConsumerGroup;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.coordinator.group.state.ShareGroup;
 import io.millrace.coordinator.group.state.StreamsGroup;
-import io.millrace.coordinator.group.streams.StreamsGroupCheck;
 
 /** Looks up members in groups of any type. */
 final class GroupMembership {
@@ -34,16 +30,12 @@ final class GroupMembership {
     static boolean isObsolete(GroupStore store, GroupShardCommand timer) {
         return switch (timer) {
             case SessionTimeout(String group, String member) -> isGone(store, group, member);
-            case ConsumerGroupCheck(String group, ScheduledCheck.SessionTimeout(String member)) ->
-                isGone(store, group, member);
-            case ConsumerGroupCheck(String group, ScheduledCheck.RebalanceTimeout(String member)) ->
-                isGone(store, group, member);
-            case ShareGroupCheckDue(String group, ShareGroupCheck.SessionTimeout(String member)) ->
-                isGone(store, group, member);
-            case StreamsGroupCheckDue(String group, StreamsGroupCheck.SessionTimeout(String member)) ->
-                isGone(store, group, member);
-            case StreamsGroupCheckDue(String group, StreamsGroupCheck.RebalanceTimeout(String member)) ->
-                isGone(store, group, member);
+            case GroupCheck due
+            when due.check() instanceof ScheduledCheck.SessionTimeout(String member) ->
+                isGone(store, due.groupId(), member);
+            case GroupCheck due
+            when due.check() instanceof ScheduledCheck.RebalanceTimeout(String member) ->
+                isGone(store, due.groupId(), member);
             case JoinTimeout(String group) -> store.group(group) == null;
             case SyncTimeout(String group) -> store.group(group) == null;
             default -> false;

@@ -4,10 +4,7 @@ import io.millrace.coordinator.group.consumer.ClusterTopics;
 import io.millrace.coordinator.group.record.AssignedPartition;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Assignment;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.Member;
@@ -42,13 +39,8 @@ public final class ShareGroupDescribe {
 
     /** Omits partitions of deleted topics, because the response needs a topic name. */
     private static Assignment assignment(Set<AssignedPartition> partitions, ClusterTopics topics) {
-        Map<Uuid, List<Integer>> byTopic = new TreeMap<>();
-        partitions.stream()
-                .sorted()
-                .forEach(partition -> byTopic.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>())
-                        .add(partition.index()));
         List<TopicPartitions> existing = new ArrayList<>();
-        byTopic.forEach((topicId, indexes) -> {
+        AssignedPartition.byTopic(partitions).forEach((topicId, indexes) -> {
             String name = topics.name(topicId);
             if (name != null) {
                 existing.add(new TopicPartitions()

@@ -7,11 +7,8 @@ import io.millrace.coordinator.group.record.ShareMemberAssignment;
 import io.millrace.coordinator.group.record.ShareMemberMetadata;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData.Assignment;
@@ -137,14 +134,10 @@ public final class ShareGroupHeartbeat {
     }
 
     private static Assignment assignment(Set<AssignedPartition> partitions) {
-        Map<Uuid, List<Integer>> byTopic = new TreeMap<>();
-        partitions.stream()
-                .sorted()
-                .forEach(partition -> byTopic.computeIfAbsent(partition.topicId(), _ -> new ArrayList<>())
-                        .add(partition.index()));
         List<TopicPartitions> topics = new ArrayList<>();
-        byTopic.forEach((topicId, indexes) ->
-                topics.add(new TopicPartitions().setTopicId(topicId).setPartitions(indexes)));
+        AssignedPartition.byTopic(partitions)
+                .forEach((topicId, indexes) ->
+                        topics.add(new TopicPartitions().setTopicId(topicId).setPartitions(indexes)));
         return new Assignment().setTopicPartitions(topics);
     }
 }

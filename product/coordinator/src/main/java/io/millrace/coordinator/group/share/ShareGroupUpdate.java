@@ -4,6 +4,7 @@ import io.millrace.coordinator.Timer;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.group.consumer.ClusterTopics;
 import io.millrace.coordinator.group.consumer.GroupContext;
+import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.record.ConsumerGroupRecord.AssignmentEpochValue;
 import io.millrace.coordinator.group.record.ConsumerGroupRecord.GroupEpochValue;
 import io.millrace.coordinator.group.record.ShareGroupRecord;
@@ -31,7 +32,7 @@ public final class ShareGroupUpdate {
     private final ClusterTopics topics;
     private final ShareGroupConfig config;
     private final List<ShareGroupRecord> records = new ArrayList<>();
-    private final List<Timer<ShareGroupCheck>> timers = new ArrayList<>();
+    private final List<Timer<ScheduledCheck>> timers = new ArrayList<>();
     private ShareGroupState group;
 
     public ShareGroupUpdate(Timestamps now, GroupContext context, ShareGroupConfig config, ShareGroupState group) {
@@ -50,7 +51,7 @@ public final class ShareGroupUpdate {
         return records;
     }
 
-    public List<Timer<ShareGroupCheck>> timers() {
+    public List<Timer<ScheduledCheck>> timers() {
         return timers;
     }
 
@@ -75,7 +76,7 @@ public final class ShareGroupUpdate {
         ShareMember member = Objects.requireNonNull(group.members().get(memberId));
         long deadlineMs = now.steadyMs() + config.sessionTimeoutMs().of(image, group.groupId());
         group = group.withMembers(group.members().plus(memberId, member.withSessionDeadline(deadlineMs)));
-        timers.add(new Timer<>(deadlineMs, new ShareGroupCheck.SessionTimeout(memberId)));
+        timers.add(new Timer<>(deadlineMs, new ScheduledCheck.SessionTimeout(memberId)));
     }
 
     void remove(String memberId) {
@@ -88,13 +89,13 @@ public final class ShareGroupUpdate {
     /** Starts the sessions of all members, after the group was loaded from the log. */
     public void start() {
         List.copyOf(group.members().keySet()).forEach(this::renewSession);
-        timers.add(new Timer<>(now.steadyMs(), new ShareGroupCheck.TopicRefresh()));
+        timers.add(new Timer<>(now.steadyMs(), new ScheduledCheck.TopicRefresh()));
     }
 
     /** Runs a check whose time has come. The deadline may have been extended since the check was scheduled. */
-    public void run(ShareGroupCheck check) {
+    public void run(ScheduledCheck check) {
         switch (check) {
-            case ShareGroupCheck.SessionTimeout(String memberId) -> {
+            case ScheduledCheck.SessionTimeout(String memberId) -> {
                 ShareMember member = group.members().get(memberId);
                 if (member != null && member.sessionDeadlineMs() == ShareMember.NO_DEADLINE) {
                     renewSession(memberId);
@@ -104,20 +105,21 @@ public final class ShareGroupUpdate {
                     timers.add(new Timer<>(member.sessionDeadlineMs(), check));
                 }
             }
-            case ShareGroupCheck.AssignmentDue _ -> assignIfDue();
-            case ShareGroupCheck.TopicRefresh _ -> refresh(false);
+            case ScheduledCheck.RebalanceTimeout _ -> {} // members of share groups revoke nothing
+            case ScheduledCheck.AssignmentDue _ -> assignIfDue();
+            case ScheduledCheck.TopicRefresh _, ScheduledCheck.TopicsChanged _ -> refresh(false);
         }
     }
 
     /** All timers that the group needs. The runtime asks for them after it has reverted changes. */
-    public static List<Timer<ShareGroupCheck>> timers(ShareGroupState group) {
-        List<Timer<ShareGroupCheck>> timers = new ArrayList<>();
+    public static List<Timer<ScheduledCheck>> timers(ShareGroupState group) {
+        List<Timer<ScheduledCheck>> timers = new ArrayList<>();
         group.members().forEach((memberId, member) -> {
             boolean hasSession = member.sessionDeadlineMs() != ShareMember.NO_DEADLINE;
             timers.add(new Timer<>(
-                    hasSession ? member.sessionDeadlineMs() : 0, new ShareGroupCheck.SessionTimeout(memberId)));
+                    hasSession ? member.sessionDeadlineMs() : 0, new ScheduledCheck.SessionTimeout(memberId)));
         });
-        timers.add(new Timer<>(0, new ShareGroupCheck.TopicRefresh()));
+        timers.add(new Timer<>(0, new ScheduledCheck.TopicRefresh()));
         return timers;
     }
 
@@ -141,7 +143,7 @@ public final class ShareGroupUpdate {
         if (elapsedMs >= intervalMs || elapsedMs < 0 || group.isEmpty()) {
             assign();
         } else {
-            timers.add(new Timer<>(now.steadyMs() + intervalMs - elapsedMs, new ShareGroupCheck.AssignmentDue()));
+            timers.add(new Timer<>(now.steadyMs() + intervalMs - elapsedMs, new ScheduledCheck.AssignmentDue()));
         }
     }
 

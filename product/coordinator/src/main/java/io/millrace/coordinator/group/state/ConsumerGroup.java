@@ -2,9 +2,7 @@ package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.group.consumer.ConsumerGroupState;
 import io.millrace.coordinator.group.record.GroupRecord;
-import io.millrace.coordinator.group.record.OffsetCommitValue;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** A consumer group (KIP-848): the coordinator assigns the partitions, and the members learn of them by heartbeats. */
@@ -40,17 +38,7 @@ public record ConsumerGroup(ConsumerGroupState state) implements Group {
     }
 
     @Override
-    public String protocolTypeName() {
-        return ClassicGroup.CONSUMER_PROTOCOL_TYPE;
-    }
-
-    @Override
     public Predicate<String> subscription() {
         return state.subscribedTopics()::contains;
-    }
-
-    @Override
-    public OptionalLong retentionStartMs(OffsetCommitValue offset) {
-        return OptionalLong.of(offset.commitTimestampMs());
     }
 }

@@ -31,7 +31,9 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup, ShareGroup, S
     String typeName();
 
     /** The protocol type in ListGroups; empty for a group that only commits offsets. */
-    String protocolTypeName();
+    default String protocolTypeName() {
+        return typeName();
+    }
 
     /**
      * Tells whether the members subscribe to a topic. Their offsets of that topic must not be deleted. If the
@@ -43,5 +45,7 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup, ShareGroup, S
      * When the retention time of a committed offset started, ms since the epoch. Empty while the group keeps all of its
      * offsets.
      */
-    OptionalLong retentionStartMs(OffsetCommitValue offset);
+    default OptionalLong retentionStartMs(OffsetCommitValue offset) {
+        return OptionalLong.of(offset.commitTimestampMs());
+    }
 }

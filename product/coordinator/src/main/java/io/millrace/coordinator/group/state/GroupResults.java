@@ -36,11 +36,6 @@ public final class GroupResults {
         return new CoordinatorResult<>(changes, List.of(new Reply<>(replyHandle, response)), List.of(), false);
     }
 
-    /** Applies changes whose records may be split into several batches. */
-    public static CoordinatorResult<GroupShardCommand, GroupShardChange> splittable(List<GroupShardChange> changes) {
-        return new CoordinatorResult<>(changes, List.of(), List.of(), false);
-    }
-
     /** The changes that these records make. */
     public static List<GroupShardChange> logged(Collection<? extends GroupRecord> records) {
         return records.stream()

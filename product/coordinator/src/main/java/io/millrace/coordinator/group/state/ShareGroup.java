@@ -1,16 +1,12 @@
 package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.group.record.GroupRecord;
-import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.coordinator.group.share.ShareGroupState;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** A share group (KIP-932): several members read a partition, and acknowledge each record. It commits no offsets. */
 public record ShareGroup(ShareGroupState state) implements Group {
-    private static final String TYPE = "share";
-
     @Override
     public String groupId() {
         return state.groupId();
@@ -39,21 +35,11 @@ public record ShareGroup(ShareGroupState state) implements Group {
 
     @Override
     public String typeName() {
-        return TYPE;
-    }
-
-    @Override
-    public String protocolTypeName() {
-        return TYPE;
+        return "share";
     }
 
     @Override
     public Predicate<String> subscription() {
         return state.subscribedTopics()::contains;
-    }
-
-    @Override
-    public OptionalLong retentionStartMs(OffsetCommitValue offset) {
-        return OptionalLong.of(offset.commitTimestampMs());
     }
 }

@@ -1,16 +1,12 @@
 package io.millrace.coordinator.group.state;
 
 import io.millrace.coordinator.group.record.GroupRecord;
-import io.millrace.coordinator.group.record.OffsetCommitValue;
 import io.millrace.coordinator.group.streams.StreamsGroupState;
 import java.util.List;
-import java.util.OptionalLong;
 import java.util.function.Predicate;
 
 /** A streams group (KIP-1071): the coordinator assigns the tasks of a Kafka Streams application. */
 public record StreamsGroup(StreamsGroupState state) implements Group {
-    private static final String TYPE = "streams";
-
     @Override
     public String groupId() {
         return state.groupId();
@@ -38,21 +34,11 @@ public record StreamsGroup(StreamsGroupState state) implements Group {
 
     @Override
     public String typeName() {
-        return TYPE;
-    }
-
-    @Override
-    public String protocolTypeName() {
-        return TYPE;
+        return "streams";
     }
 
     @Override
     public Predicate<String> subscription() {
         return state.inputTopics()::contains;
-    }
-
-    @Override
-    public OptionalLong retentionStartMs(OffsetCommitValue offset) {
-        return OptionalLong.of(offset.commitTimestampMs());
     }
 }

@@ -6,12 +6,9 @@ import io.millrace.coordinator.group.record.StreamsTasks;
 import io.millrace.coordinator.group.record.StreamsTopology;
 import io.millrace.coordinator.group.record.StreamsTopology.InternalTopic;
 import io.millrace.metadata.ClusterImage;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Assignment;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Endpoint;
@@ -122,12 +119,7 @@ public final class StreamsGroupDescribe {
     }
 
     private static List<TaskIds> taskIds(Set<StreamsTask> tasks) {
-        Map<String, List<Integer>> bySubtopology = new TreeMap<>();
-        new TreeSet<>(tasks)
-                .forEach(task -> bySubtopology
-                        .computeIfAbsent(task.subtopology(), _ -> new ArrayList<>())
-                        .add(task.partition()));
-        return bySubtopology.entrySet().stream()
+        return StreamsTask.bySubtopology(tasks).entrySet().stream()
                 .map(entry -> new TaskIds().setSubtopologyId(entry.getKey()).setPartitions(entry.getValue()))
                 .toList();
     }

@@ -4,6 +4,7 @@ import io.millrace.coordinator.Timer;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.group.consumer.ClusterTopics;
 import io.millrace.coordinator.group.consumer.GroupContext;
+import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.record.ConsumerGroupRecord.AssignmentEpochValue;
 import io.millrace.coordinator.group.record.StreamsGroupEpoch;
 import io.millrace.coordinator.group.record.StreamsGroupRecord;
@@ -32,7 +33,7 @@ public final class StreamsGroupUpdate {
     private final ClusterTopics topics;
     private final StreamsGroupConfig config;
     private final List<StreamsGroupRecord> records = new ArrayList<>();
-    private final List<Timer<StreamsGroupCheck>> timers = new ArrayList<>();
+    private final List<Timer<ScheduledCheck>> timers = new ArrayList<>();
     private StreamsGroupState group;
     private @Nullable TopologyCheck topologyCheck;
 
@@ -53,7 +54,7 @@ public final class StreamsGroupUpdate {
         return records;
     }
 
-    public List<Timer<StreamsGroupCheck>> timers() {
+    public List<Timer<ScheduledCheck>> timers() {
         return timers;
     }
 
@@ -112,14 +113,14 @@ public final class StreamsGroupUpdate {
     void renewSession(String memberId) {
         long deadlineMs = now.steadyMs() + config.sessionTimeoutMs().of(image, group.groupId());
         group = group.withMember(memberId, member -> member.withSessionDeadline(deadlineMs));
-        timers.add(new Timer<>(deadlineMs, new StreamsGroupCheck.SessionTimeout(memberId)));
+        timers.add(new Timer<>(deadlineMs, new ScheduledCheck.SessionTimeout(memberId)));
     }
 
     void startRebalanceTimeout(String memberId) {
         long deadlineMs =
                 now.steadyMs() + Math.max(0, member(memberId).metadata().rebalanceTimeoutMs());
         group = group.withMember(memberId, member -> member.withRebalanceDeadline(deadlineMs));
-        timers.add(new Timer<>(deadlineMs, new StreamsGroupCheck.RebalanceTimeout(memberId)));
+        timers.add(new Timer<>(deadlineMs, new ScheduledCheck.RebalanceTimeout(memberId)));
     }
 
     void cancelRebalanceTimeout(String memberId) {
@@ -145,13 +146,13 @@ public final class StreamsGroupUpdate {
                 startRebalanceTimeout(member.memberId());
             }
         }
-        timers.add(new Timer<>(now.steadyMs(), new StreamsGroupCheck.TopicRefresh()));
+        timers.add(new Timer<>(now.steadyMs(), new ScheduledCheck.TopicRefresh()));
     }
 
     /** Runs a check whose time has come. The deadline may have been extended since the check was scheduled. */
-    public void run(StreamsGroupCheck check) {
+    public void run(ScheduledCheck check) {
         switch (check) {
-            case StreamsGroupCheck.SessionTimeout(String memberId) -> {
+            case ScheduledCheck.SessionTimeout(String memberId) -> {
                 StreamsMember member = group.members().get(memberId);
                 if (member != null && member.sessionDeadlineMs() == StreamsMember.NO_DEADLINE) {
                     renewSession(memberId);
@@ -159,18 +160,18 @@ public final class StreamsGroupUpdate {
                     removeAt(member.sessionDeadlineMs(), memberId, check);
                 }
             }
-            case StreamsGroupCheck.RebalanceTimeout(String memberId) -> {
+            case ScheduledCheck.RebalanceTimeout(String memberId) -> {
                 StreamsMember member = group.members().get(memberId);
                 if (member != null && member.rebalanceDeadlineMs() != StreamsMember.NO_DEADLINE) {
                     removeAt(member.rebalanceDeadlineMs(), memberId, check);
                 }
             }
-            case StreamsGroupCheck.AssignmentDue _ -> assignIfDue();
-            case StreamsGroupCheck.TopicRefresh _ -> refresh(false);
+            case ScheduledCheck.AssignmentDue _ -> assignIfDue();
+            case ScheduledCheck.TopicRefresh _, ScheduledCheck.TopicsChanged _ -> refresh(false);
         }
     }
 
-    private void removeAt(long deadlineMs, String memberId, StreamsGroupCheck check) {
+    private void removeAt(long deadlineMs, String memberId, ScheduledCheck check) {
         if (deadlineMs <= now.steadyMs()) {
             remove(memberId);
         } else {
@@ -179,17 +180,17 @@ public final class StreamsGroupUpdate {
     }
 
     /** All timers that the group needs. The runtime asks for them after it has reverted changes. */
-    public static List<Timer<StreamsGroupCheck>> timers(StreamsGroupState group) {
-        List<Timer<StreamsGroupCheck>> timers = new ArrayList<>();
+    public static List<Timer<ScheduledCheck>> timers(StreamsGroupState group) {
+        List<Timer<ScheduledCheck>> timers = new ArrayList<>();
         group.members().forEach((memberId, member) -> {
             boolean hasSession = member.sessionDeadlineMs() != StreamsMember.NO_DEADLINE;
             timers.add(new Timer<>(
-                    hasSession ? member.sessionDeadlineMs() : 0, new StreamsGroupCheck.SessionTimeout(memberId)));
+                    hasSession ? member.sessionDeadlineMs() : 0, new ScheduledCheck.SessionTimeout(memberId)));
             if (member.rebalanceDeadlineMs() != StreamsMember.NO_DEADLINE) {
-                timers.add(new Timer<>(member.rebalanceDeadlineMs(), new StreamsGroupCheck.RebalanceTimeout(memberId)));
+                timers.add(new Timer<>(member.rebalanceDeadlineMs(), new ScheduledCheck.RebalanceTimeout(memberId)));
             }
         });
-        timers.add(new Timer<>(0, new StreamsGroupCheck.TopicRefresh()));
+        timers.add(new Timer<>(0, new ScheduledCheck.TopicRefresh()));
         return timers;
     }
 
@@ -230,7 +231,7 @@ public final class StreamsGroupUpdate {
         if (dueMs <= now.steadyMs()) {
             assign();
         } else {
-            timers.add(new Timer<>(dueMs, new StreamsGroupCheck.AssignmentDue()));
+            timers.add(new Timer<>(dueMs, new ScheduledCheck.AssignmentDue()));
         }
     }
 

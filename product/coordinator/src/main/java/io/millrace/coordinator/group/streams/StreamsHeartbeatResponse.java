@@ -8,11 +8,8 @@ import io.millrace.coordinator.group.streams.StreamsGroupState.Signals;
 import io.millrace.coordinator.group.streams.TopologyCheck.Problem;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.TreeSet;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData.TaskIds;
@@ -118,12 +115,7 @@ final class StreamsHeartbeatResponse {
     }
 
     private static List<TaskIds> taskIds(Set<StreamsTask> tasks) {
-        Map<String, List<Integer>> bySubtopology = new TreeMap<>();
-        new TreeSet<>(tasks)
-                .forEach(task -> bySubtopology
-                        .computeIfAbsent(task.subtopology(), _ -> new ArrayList<>())
-                        .add(task.partition()));
-        return bySubtopology.entrySet().stream()
+        return StreamsTask.bySubtopology(tasks).entrySet().stream()
                 .map(entry -> new TaskIds().setSubtopologyId(entry.getKey()).setPartitions(entry.getValue()))
                 .toList();
     }

@@ -10,8 +10,8 @@ import io.millrace.coordinator.group.GroupShardCommand.ShareGroupCheckDue;
 import io.millrace.coordinator.group.GroupShardCommand.ShareHeartbeat;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.coordinator.group.consumer.RequestRejection;
+import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.record.ShareGroupRecord;
-import io.millrace.coordinator.group.share.ShareGroupCheck;
 import io.millrace.coordinator.group.share.ShareGroupConfig;
 import io.millrace.coordinator.group.share.ShareGroupDescribe;
 import io.millrace.coordinator.group.share.ShareGroupHeartbeat;
@@ -144,7 +144,7 @@ public final class ShareGroupHandler implements GroupTypeHandler {
         return new CoordinatorResult<>(changes, replies, timers(update.group().groupId(), update.timers()), false);
     }
 
-    private static List<Timer<GroupShardCommand>> timers(String groupId, List<Timer<ShareGroupCheck>> checks) {
+    private static List<Timer<GroupShardCommand>> timers(String groupId, List<Timer<ScheduledCheck>> checks) {
         return checks.stream()
                 .map(check ->
                         new Timer<GroupShardCommand>(check.atMs(), new ShareGroupCheckDue(groupId, check.command())))
@@ -158,7 +158,7 @@ public final class ShareGroupHandler implements GroupTypeHandler {
         for (ShareGroup group : store.groups(ShareGroup.class)) {
             if (topics.stream().anyMatch(group.subscription())) {
                 timers.add(new Timer<>(
-                        now.steadyMs(), new ShareGroupCheckDue(group.groupId(), new ShareGroupCheck.TopicRefresh())));
+                        now.steadyMs(), new ShareGroupCheckDue(group.groupId(), new ScheduledCheck.TopicRefresh())));
             }
         }
         return new CoordinatorResult<>(List.of(), List.of(), timers, true);

@@ -10,13 +10,13 @@ import io.millrace.coordinator.group.GroupShardCommand.StreamsGroupCheckDue;
 import io.millrace.coordinator.group.GroupShardCommand.StreamsHeartbeatRequest;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.coordinator.group.consumer.RequestRejection;
+import io.millrace.coordinator.group.consumer.ScheduledCheck;
 import io.millrace.coordinator.group.state.ClassicGroup;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.coordinator.group.state.GroupResults;
 import io.millrace.coordinator.group.state.GroupShardChange;
 import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.coordinator.group.state.StreamsGroup;
-import io.millrace.coordinator.group.streams.StreamsGroupCheck;
 import io.millrace.coordinator.group.streams.StreamsGroupConfig;
 import io.millrace.coordinator.group.streams.StreamsGroupDescribe;
 import io.millrace.coordinator.group.streams.StreamsGroupHeartbeat;
@@ -121,7 +121,7 @@ public final class StreamsGroupHandler implements GroupTypeHandler {
         return new CoordinatorResult<>(changes, replies, timers(update.group().groupId(), update.timers()), false);
     }
 
-    private static List<Timer<GroupShardCommand>> timers(String groupId, List<Timer<StreamsGroupCheck>> checks) {
+    private static List<Timer<GroupShardCommand>> timers(String groupId, List<Timer<ScheduledCheck>> checks) {
         return checks.stream()
                 .map(check ->
                         new Timer<GroupShardCommand>(check.atMs(), new StreamsGroupCheckDue(groupId, check.command())))
@@ -136,8 +136,7 @@ public final class StreamsGroupHandler implements GroupTypeHandler {
             Set<String> used = group.state().topics();
             if (topics.stream().anyMatch(used::contains)) {
                 timers.add(new Timer<>(
-                        now.steadyMs(),
-                        new StreamsGroupCheckDue(group.groupId(), new StreamsGroupCheck.TopicRefresh())));
+                        now.steadyMs(), new StreamsGroupCheckDue(group.groupId(), new ScheduledCheck.TopicRefresh())));
             }
         }
         return new CoordinatorResult<>(List.of(), List.of(), timers, true);

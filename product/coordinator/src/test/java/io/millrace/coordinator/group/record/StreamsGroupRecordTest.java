@@ -31,7 +31,7 @@ class StreamsGroupRecordTest {
     private static final StreamsTask TASK = new StreamsTask("0", 3);
     private static final StreamsTask OTHER_TASK = new StreamsTask("1", 0);
 
-    private static void check(GroupRecord ours, ApiMessage key, ApiMessage value) {
+    static void check(GroupRecord ours, ApiMessage key, ApiMessage value) {
         ByteBuffer kafkaKey = MessageUtil.toCoordinatorTypePrefixedByteBuffer(key);
         ByteBuffer kafkaValue = MessageUtil.toVersionPrefixedByteBuffer((short) 0, value);
 

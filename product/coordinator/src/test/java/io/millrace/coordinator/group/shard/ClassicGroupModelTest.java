@@ -26,6 +26,7 @@ import io.millrace.coordinator.group.state.ClassicGroupState;
 import io.millrace.coordinator.group.state.GroupShardChange;
 import io.millrace.coordinator.group.state.GroupStore;
 import io.millrace.coordinator.group.streams.StreamsGroupConfig;
+import io.millrace.coordinator.share.ShareStateResult;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -35,6 +36,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestGroup;
 import org.apache.kafka.common.message.OffsetFetchRequestData.OffsetFetchRequestTopics;
@@ -116,7 +118,8 @@ class ClassicGroupModelTest {
                     CONFIG,
                     runtime,
                     () -> new UUID(random.nextLong(), random.nextLong()).toString(),
-                    new ConsumerHeartbeatValidation(GroupContextSource.EMPTY, Runnable::run));
+                    new ConsumerHeartbeatValidation(GroupContextSource.EMPTY, Runnable::run),
+                    _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
             members = IntStream.range(0, 10)
                     .mapToObj(i ->
                             new SimulatedClassicMember(coordinator, invariants, replies, random, GROUPS.get(i % 2), i))

@@ -26,6 +26,7 @@ import io.millrace.coordinator.group.share.ShareGroupConfig;
 import io.millrace.coordinator.group.state.ConsumerGroup;
 import io.millrace.coordinator.group.state.GroupShardChange;
 import io.millrace.coordinator.group.streams.StreamsGroupConfig;
+import io.millrace.coordinator.share.ShareStateResult;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,6 +35,7 @@ import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.record.internal.Record;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -116,7 +118,8 @@ class ConsumerGroupModelTest {
                     CONFIG,
                     runtime,
                     () -> new UUID(random.nextLong(), random.nextLong()).toString(),
-                    new ConsumerHeartbeatValidation(contextSource, Runnable::run));
+                    new ConsumerHeartbeatValidation(contextSource, Runnable::run),
+                    _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
             members = IntStream.range(0, 12)
                     .mapToObj(
                             i -> new SimulatedConsumer(coordinator, invariants, replies, random, GROUPS.get(i % 2), i))

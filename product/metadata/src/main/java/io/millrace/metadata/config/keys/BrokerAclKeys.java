@@ -22,7 +22,7 @@ public final class BrokerAclKeys {
 
     static List<ConfigKey> acls() {
         return List.of(
-                broker(SUPER_USERS, STRING, "", new ValidValues.Principals())
+                broker(SUPER_USERS, STRING, "", ValidValues.principals())
                         .clusterWide()
                         .doc("Principals that may do everything, whatever the ACLs: User:ann;User:bob. Those set while"
                                 + " the broker runs are added to those in its configuration file. As soon as there is"

@@ -244,10 +244,10 @@ public final class TopicConfigs {
                         .doc("Allows a replica that is not in sync to become leader if no other can; records are"
                                 + " then lost. Enable it if availability matters more than the data.")
                         .from("unclean.leader.election.enable"),
-                key("leader.replication.throttled.replicas", LIST, "", new ValidValues.ThrottledReplicas())
+                key("leader.replication.throttled.replicas", LIST, "", ValidValues.throttledReplicas())
                         .doc("Leaders whose brokers limit replication to leader.replication.throttled.rate, as"
                                 + " PARTITION:BROKER pairs or * for all. Reassignment tools set and remove it."),
-                key("follower.replication.throttled.replicas", LIST, "", new ValidValues.ThrottledReplicas())
+                key("follower.replication.throttled.replicas", LIST, "", ValidValues.throttledReplicas())
                         .doc("Followers whose brokers limit replication to follower.replication.throttled.rate, as"
                                 + " PARTITION:BROKER pairs or * for all. Reassignment tools set and remove it."));
     }

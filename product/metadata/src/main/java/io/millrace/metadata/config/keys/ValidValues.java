@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +25,7 @@ public sealed interface ValidValues {
     }
 
     static ValidValues any() {
-        return new Any();
+        return new Rule("", _ -> true);
     }
 
     static ValidValues atLeast(long min) {
@@ -52,24 +53,42 @@ public sealed interface ValidValues {
         return new ListOf(List.of(values));
     }
 
+    /** A list with at least one element. */
     static ValidValues notEmpty() {
-        return new NotEmpty();
+        return new Rule("at least one", value -> !((List<?>) value).isEmpty());
     }
 
+    /** Limits by host name or address, which {@link ConnectionOverrides} parses. */
     static ValidValues addressLimits() {
-        return new AddressLimits();
+        return matching("HOST:COUNT,...", "\\s*|\\s*[^\\s,]+:\\d{1,9}\\s*(,\\s*[^\\s,]+:\\d{1,9}\\s*)*");
     }
 
-    /** Every value of the type. */
-    record Any() implements ValidValues {
-        @Override
-        public String allowed() {
-            return "";
-        }
+    /** Principals such as {@code User:ann}, separated by semicolons. */
+    static ValidValues principals() {
+        return matching("TYPE:NAME;...", "(\\s*|[^:;]+:[^;]+)(;(\\s*|[^:;]+:[^;]+))*");
+    }
 
+    /** Replicas for replication throttles: {@code *}, or PARTITION:BROKER pairs. */
+    static ValidValues throttledReplicas() {
+        return matching("'*', or PARTITION:BROKER,...", "\\*|(\\d+:\\d+(,\\d+:\\d+)*)?");
+    }
+
+    private static ValidValues matching(String allowed, String regex) {
+        Pattern pattern = Pattern.compile(regex);
+        return new Rule(allowed, value -> pattern.matcher(text(value)).matches());
+    }
+
+    private static String text(Object value) {
+        return value instanceof List<?> list
+                ? String.join(",", list.stream().map(String::valueOf).toList())
+                : (String) value;
+    }
+
+    /** Values whose description also serves as the error message. */
+    record Rule(String allowed, Predicate<Object> isValid) implements ValidValues {
         @Override
         public @Nullable String problem(Object value) {
-            return null;
+            return isValid.test(value) ? null : "Value must be " + allowed;
         }
     }
 
@@ -158,51 +177,6 @@ public sealed interface ValidValues {
         }
     }
 
-    /** A list with at least one element. */
-    record NotEmpty() implements ValidValues {
-        @Override
-        public String allowed() {
-            return "at least one";
-        }
-
-        @Override
-        public @Nullable String problem(Object value) {
-            return ((List<?>) value).isEmpty() ? "Value must be " + allowed() : null;
-        }
-    }
-
-    /** Replicas for replication throttles: {@code *}, or PARTITION:BROKER pairs. */
-    record ThrottledReplicas() implements ValidValues {
-        private static final Pattern REPLICAS = Pattern.compile("\\*|(\\d+:\\d+(,\\d+:\\d+)*)?");
-
-        @Override
-        public String allowed() {
-            return "'*', or PARTITION:BROKER,...";
-        }
-
-        @Override
-        public @Nullable String problem(Object value) {
-            String joined = String.join(
-                    ",", ((List<?>) value).stream().map(String::valueOf).toList());
-            return REPLICAS.matcher(joined).matches() ? null : "Value must be " + allowed();
-        }
-    }
-
-    /** Principals such as {@code User:ann}, separated by semicolons. */
-    record Principals() implements ValidValues {
-        private static final Pattern PRINCIPALS = Pattern.compile("(\\s*|[^:;]+:[^;]+)(;(\\s*|[^:;]+:[^;]+))*");
-
-        @Override
-        public String allowed() {
-            return "TYPE:NAME;...";
-        }
-
-        @Override
-        public @Nullable String problem(Object value) {
-            return PRINCIPALS.matcher((String) value).matches() ? null : "Value must be " + allowed();
-        }
-    }
-
     /** The start of a share group in a partition. */
     record OffsetReset() implements ValidValues {
         private static final String DURATION = "by_duration:";
@@ -282,22 +256,6 @@ public sealed interface ValidValues {
         @Override
         public boolean accepts(URI url) {
             return url.toString().matches("https?://.*") && url.getHost() != null && url.getPort() <= 65_535;
-        }
-    }
-
-    /** Limits by host name or address, which {@link ConnectionOverrides} parses. */
-    record AddressLimits() implements ValidValues {
-        private static final Pattern LIMITS =
-                Pattern.compile("\\s*|\\s*[^\\s,]+:\\d{1,9}\\s*(,\\s*[^\\s,]+:\\d{1,9}\\s*)*");
-
-        @Override
-        public String allowed() {
-            return "HOST:COUNT,...";
-        }
-
-        @Override
-        public @Nullable String problem(Object value) {
-            return LIMITS.matcher((String) value).matches() ? null : "Value must be " + allowed();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.metadata.ratis.observer;
 import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.local.DurableFiles;
 import io.millrace.metadata.ratis.peer.PeerPosition;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -43,7 +44,7 @@ public final class LeftGroupFile {
                 .putInt(FORMAT)
                 .putLong(position.term())
                 .putLong(position.index());
-        return bytes.putInt(ObserverLog.crc(bytes.slice(0, CRC_OFFSET))).flip();
+        return bytes.putInt(Crc32c.of(bytes.slice(0, CRC_OFFSET))).flip();
     }
 
     /** Empty if there is no file. */

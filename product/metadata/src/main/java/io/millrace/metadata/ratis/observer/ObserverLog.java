@@ -8,6 +8,7 @@ import io.millrace.metadata.ratis.peer.PeerPosition;
 import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.QuorumLogState;
 import io.millrace.metadata.ratis.state.SnapshotFormatV1;
+import io.millrace.system.Crc32c;
 import io.millrace.system.OsError;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,7 +19,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -133,7 +133,7 @@ public final class ObserverLog {
             return Optional.empty();
         }
         ByteBuffer body = bytes.slice(start + RECORD_HEADER_BYTES, length);
-        if (bytes.getInt(start + Integer.BYTES) == crc(body)) {
+        if (bytes.getInt(start + Integer.BYTES) == Crc32c.of(body)) {
             bytes.position(start + RECORD_HEADER_BYTES + length);
             return Optional.of(body);
         }
@@ -197,14 +197,8 @@ public final class ObserverLog {
     private static ByteBuffer record(ByteBuffer body) {
         return ByteBuffer.allocate(RECORD_HEADER_BYTES + body.remaining())
                 .putInt(body.remaining())
-                .putInt(crc(body))
+                .putInt(Crc32c.of(body))
                 .put(body)
                 .flip();
-    }
-
-    static int crc(ByteBuffer bytes) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes.duplicate());
-        return (int) crc.getValue();
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.metadata.codec.ImageCodec;
 import io.millrace.metadata.codec.MetadataFormatException;
 import io.millrace.metadata.ratis.peer.PeerPosition;
 import io.millrace.metadata.ratis.state.SubmissionSessions.Session;
+import io.millrace.system.Crc32c;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -15,7 +16,6 @@ import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.zip.CRC32C;
 import org.pcollections.HashTreePMap;
 import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
@@ -50,7 +50,7 @@ public final class SnapshotFormatV1 {
         bytes.putLong(MAGIC)
                 .putInt(FORMAT)
                 .putInt(body.length)
-                .putInt(crc(body, 0, body.length))
+                .putInt(Crc32c.of(body))
                 .put(body);
         return bytes.array();
     }
@@ -109,7 +109,8 @@ public final class SnapshotFormatV1 {
                     + FORMAT + ": it was written by a newer Millrace, or is damaged");
         }
         int length = bytes.length - BODY_OFFSET;
-        if (header.getInt(LENGTH_OFFSET) != length || header.getInt(CRC_OFFSET) != crc(bytes, BODY_OFFSET, length)) {
+        if (header.getInt(LENGTH_OFFSET) != length
+                || header.getInt(CRC_OFFSET) != Crc32c.of(ByteBuffer.wrap(bytes, BODY_OFFSET, length))) {
             throw new MetadataFormatException("The snapshot is damaged: its checksum or length is wrong");
         }
     }
@@ -123,11 +124,5 @@ public final class SnapshotFormatV1 {
             applied = applied.plus(in.readLong());
         }
         return new Session(id, firstPending, applied);
-    }
-
-    private static int crc(byte[] bytes, int offset, int length) {
-        CRC32C crc = new CRC32C();
-        crc.update(bytes, offset, length);
-        return (int) crc.getValue();
     }
 }

@@ -250,7 +250,7 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public boolean isRecent(long offset) {
-        return location.log.isRecent(offset);
+        return location.log.state().cachedTail().covers(offset);
     }
 
     @Override
@@ -260,7 +260,7 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public LogPosition durableEnd() {
-        return location.log.durableEnd();
+        return location.log.state().durable();
     }
 
     @Override
@@ -311,12 +311,12 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public Optional<Integer> latestEpoch() {
-        return location.log.latestEpoch();
+        return location.log.state().visibleEpochs().latest();
     }
 
     @Override
     public Optional<Integer> epochAt(long offset) {
-        return location.log.epochAt(offset);
+        return location.log.state().visibleEpochs().epochAt(offset);
     }
 
     @Override
@@ -384,7 +384,7 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public void committed(long offset) {
-        location.log.committed(offset);
+        location.log.state().committed(offset);
     }
 
     @Override
@@ -394,7 +394,7 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public OptionalLong firstUnstableOffset() {
-        return location.log.firstUnstableOffset();
+        return location.log.state().unstable().firstOffset();
     }
 
     @Override

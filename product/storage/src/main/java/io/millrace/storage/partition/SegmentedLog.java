@@ -164,7 +164,12 @@ public final class SegmentedLog {
         return query.done();
     }
 
-    /** Ends a pause of the writer, before any append that is queued after this call. */
+    /** A use of the log's writer without a result. */
+private interface WriterAction { void run(LogWriter log) throws IOException; }
+
+private CompletableFuture<?> runWithWriter(WriterAction action) { return withWriter(log -> { action.run(log); return log; }); }
+
+/** Ends a pause of the writer, before any append that is queued after this call. */
     void resume() {
         var _ = withWriter(LogQuery.Purpose.RESUME, paused -> {
             paused.resume();
@@ -206,17 +211,11 @@ public final class SegmentedLog {
         return state.logStartOffset();
     }
 
-    boolean isRecent(long offset) {
-        return state.cachedTail().covers(offset);
-    }
 
     public LogPosition end() {
         return state.end();
     }
 
-    LogPosition durableEnd() {
-        return state.durable();
-    }
 
     LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch) {
         return reader.read(offset, maxBytes, reader.locate(limit), atLeastOneBatch);
@@ -230,13 +229,7 @@ public final class SegmentedLog {
         return timestamps.maxTimestamp(limitOffset);
     }
 
-    Optional<Integer> latestEpoch() {
-        return state.visibleEpochs().latest();
-    }
 
-    Optional<Integer> epochAt(long offset) {
-        return state.visibleEpochs().epochAt(offset);
-    }
 
     Optional<EpochEnd> endOf(int leaderEpoch, int currentLeaderEpoch) {
         return state.visibleEpochs()
@@ -250,20 +243,14 @@ public final class SegmentedLog {
     /** See {@link LogWriter#advanceStart}. */
     public CompletableFuture<Long> advanceStart(long offset, long deletableEnd) {
         CompletableFuture<Long> done = new CompletableFuture<>();
-        return withWriter(log -> {
-                    log.advanceStart(offset, deletableEnd, done);
-                    return log;
-                })
+        return runWithWriter(log -> log.advanceStart(offset, deletableEnd, done))
                 .thenCompose(log -> done);
     }
 
     /** See {@link LogWriter#evict}. */
     public CompletableFuture<Long> evict(long offset) {
         CompletableFuture<Long> done = new CompletableFuture<>();
-        return withWriter(log -> {
-                    log.evict(offset, done);
-                    return log;
-                })
+        return runWithWriter(log -> log.evict(offset, done))
                 .thenCompose(log -> done);
     }
 
@@ -289,17 +276,11 @@ public final class SegmentedLog {
         return start >= highWatermark.offset() ? highWatermark : reader.locate(new LogPosition(start, -1, -1));
     }
 
-    void committed(long offset) {
-        state.committed(offset);
-    }
 
     public long committed() {
         return state.committed();
     }
 
-    OptionalLong firstUnstableOffset() {
-        return state.unstable().firstOffset();
-    }
 
     List<AbortedRecords> abortedTransactions(long fromOffset, long toOffset) {
         return reader.abortedTransactions(fromOffset, toOffset).stream()
@@ -343,32 +324,20 @@ public final class SegmentedLog {
         if (changed || writer.isPreallocated()) {
             checkpoint(snapshotBytes);
         } else if (writer.mayHaveExpiredProducers()) {
-            var _ = withWriter(log -> {
-                log.expireProducers();
-                return log;
-            });
+            var _ = runWithWriter(LogWriter::expireProducers);
         }
     }
 
     /** Passes the log to the next checkpoint. See {@link LogWriter#checkpoint}. */
     public void checkpoint(int snapshotBytes) {
-        var _ = withWriter(log -> {
-            log.checkpoint(snapshotBytes);
-            return log;
-        });
+        var _ = runWithWriter(log -> log.checkpoint(snapshotBytes));
     }
 
     /** Finishes a segment if it is the active one, and completes when the recovery point on disk lies behind it. */
     public CompletableFuture<Void> checkpointBehind(long segmentBaseOffset) {
-        return withWriter(log -> {
-                    log.rollBehind(segmentBaseOffset);
-                    return log;
-                })
+        return runWithWriter(log -> log.rollBehind(segmentBaseOffset))
                 .thenCompose(_ -> settle())
-                .thenCompose(_ -> withWriter(log -> {
-                    log.finishCheckpoint();
-                    return log;
-                }))
+                .thenCompose(_ -> runWithWriter(LogWriter::finishCheckpoint))
                 .thenCompose(_ -> advanceStart(0)) // changes nothing, and completes with the next checkpoint
                 .thenRun(() -> {});
     }
@@ -386,10 +355,7 @@ public final class SegmentedLog {
     /** Replaces segments by a compacted one. See {@link LogWriter#replace}. */
     public CompletableFuture<Boolean> replace(List<Segment> cleaned, Segment by) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        return withWriter(log -> {
-                    log.replace(cleaned, by, done);
-                    return log;
-                })
+        return runWithWriter(log -> log.replace(cleaned, by, done))
                 .thenCompose(log -> done);
     }
 

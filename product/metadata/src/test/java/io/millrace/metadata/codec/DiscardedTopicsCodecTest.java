@@ -18,7 +18,9 @@ class DiscardedTopicsCodecTest {
     @Test
     void keepsFormatSevenAndTheOrderOfIds() {
         List<Uuid> ids = List.of(new Uuid(0, 9), new Uuid(0, 3));
-        String sample = "07" + "00".repeat(123) + "00000002" + "00".repeat(15) + "09" + "00".repeat(15) + "03";
+        String noMoveRequests = "00000000";
+        String sample =
+                "07" + "00".repeat(123) + "00000002" + "00".repeat(15) + "09" + "00".repeat(15) + "03" + noMoveRequests;
 
         assertThat(ImageCodec.encode(ClusterImage.EMPTY.withDeleted(DeletedTopics.EMPTY.withDiscarded(ids))))
                 .asHexString()

@@ -35,7 +35,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
@@ -165,11 +164,18 @@ public final class SegmentedLog {
     }
 
     /** A use of the log's writer without a result. */
-private interface WriterAction { void run(LogWriter log) throws IOException; }
+    private interface WriterAction {
+        void run(LogWriter log) throws IOException;
+    }
 
-private CompletableFuture<?> runWithWriter(WriterAction action) { return withWriter(log -> { action.run(log); return log; }); }
+    private CompletableFuture<?> runWithWriter(WriterAction action) {
+        return withWriter(log -> {
+            action.run(log);
+            return log;
+        });
+    }
 
-/** Ends a pause of the writer, before any append that is queued after this call. */
+    /** Ends a pause of the writer, before any append that is queued after this call. */
     void resume() {
         var _ = withWriter(LogQuery.Purpose.RESUME, paused -> {
             paused.resume();
@@ -211,11 +217,9 @@ private CompletableFuture<?> runWithWriter(WriterAction action) { return withWri
         return state.logStartOffset();
     }
 
-
     public LogPosition end() {
         return state.end();
     }
-
 
     LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch) {
         return reader.read(offset, maxBytes, reader.locate(limit), atLeastOneBatch);
@@ -228,8 +232,6 @@ private CompletableFuture<?> runWithWriter(WriterAction action) { return withWri
     Optional<TimestampedOffset> maxTimestamp(long limitOffset) {
         return timestamps.maxTimestamp(limitOffset);
     }
-
-
 
     Optional<EpochEnd> endOf(int leaderEpoch, int currentLeaderEpoch) {
         return state.visibleEpochs()
@@ -250,8 +252,7 @@ private CompletableFuture<?> runWithWriter(WriterAction action) { return withWri
     /** See {@link LogWriter#evict}. */
     public CompletableFuture<Long> evict(long offset) {
         CompletableFuture<Long> done = new CompletableFuture<>();
-        return runWithWriter(log -> log.evict(offset, done))
-                .thenCompose(log -> done);
+        return runWithWriter(log -> log.evict(offset, done)).thenCompose(log -> done);
     }
 
     /** Returns the first segment whose file has vanished from the log's directory. */
@@ -276,11 +277,9 @@ private CompletableFuture<?> runWithWriter(WriterAction action) { return withWri
         return start >= highWatermark.offset() ? highWatermark : reader.locate(new LogPosition(start, -1, -1));
     }
 
-
     public long committed() {
         return state.committed();
     }
-
 
     List<AbortedRecords> abortedTransactions(long fromOffset, long toOffset) {
         return reader.abortedTransactions(fromOffset, toOffset).stream()
@@ -355,8 +354,7 @@ private CompletableFuture<?> runWithWriter(WriterAction action) { return withWri
     /** Replaces segments by a compacted one. See {@link LogWriter#replace}. */
     public CompletableFuture<Boolean> replace(List<Segment> cleaned, Segment by) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        return runWithWriter(log -> log.replace(cleaned, by, done))
-                .thenCompose(log -> done);
+        return runWithWriter(log -> log.replace(cleaned, by, done)).thenCompose(log -> done);
     }
 
     /** Ends all appends. Completes when the log's files are closed. */

@@ -72,7 +72,7 @@ final class Call {
     /** The version in the path. */
     int version() {
         String text = parameters.get(1);
-        if (text.equals("latest") || text.equals("-1")) {
+        if (isLatest(text)) {
             return SubjectVersion.LATEST;
         }
         long version = text.matches("[0-9]{1,10}") ? Long.parseLong(text) : 0;
@@ -83,6 +83,10 @@ final class Call {
                             + ", or 'latest'.");
         }
         return (int) version;
+    }
+
+    static boolean isLatest(String version) {
+        return version.equals("latest") || version.equals("-1");
     }
 
     boolean mayRead(String subject) {

@@ -36,7 +36,7 @@ public final class Responses {
     }
 
     /** Returns the number of the version that a response describes. */
-    public static int version(RegistryResponse response) {
+    static int version(RegistryResponse response) {
         return JsonFields.parse(response.body(), ErrorCode.STORE_ERROR).positive("version");
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.registry.rest;
 
+import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.schema.SchemaType;
 import io.millrace.registry.state.ErrorCode;
@@ -11,19 +12,15 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The table of the REST API's paths. */
-final class Routes {
+public final class Routes {
     private static final String ANY = "*";
+    private static final String VERSION = "/subjects/*/versions/*";
+    private static final String EXPORT = "/millrace/export";
 
     private final List<Route> routes = new ArrayList<>();
 
     /** @param pattern the segments of the path, with a star for a variable one */
     record Route(String method, List<String> pattern, Function<Call, RegistryResponse> handler) {
-        boolean matches(List<String> path) {
-            return path.size() == pattern.size()
-                    && IntStream.range(0, path.size())
-                            .allMatch(i ->
-                                    pattern.get(i).equals(ANY) || pattern.get(i).equals(path.get(i)));
-        }
 
         List<String> parameters(List<String> path) {
             return IntStream.range(0, path.size())
@@ -58,8 +55,8 @@ final class Routes {
         add("GET", "/subjects/*/metadata", subjects::withMetadata);
         add("GET", "/subjects/*/versions", subjects::versions);
         add("POST", "/subjects/*/versions", registrations::register);
-        add("GET", "/subjects/*/versions/*", subjects::version);
-        add("DELETE", "/subjects/*/versions/*", subjects::deleteVersion);
+        add("GET", VERSION, subjects::version);
+        add("DELETE", VERSION, subjects::deleteVersion);
         add("GET", "/subjects/*/versions/*/schema", subjects::text);
         add("GET", "/subjects/*/versions/*/referencedby", subjects::referencedBy);
         add("POST", "/compatibility/subjects/*/versions", registrations::testAgainstSubject);
@@ -78,8 +75,35 @@ final class Routes {
 
         add("GET", "/millrace/subjects", subjects::summaries);
         add("GET", "/millrace/subjects/*/ids", subjects::ids);
-        add("GET", "/millrace/export", new ExportRoute()::page);
+        add("GET", EXPORT, new ExportRoute()::page);
         add("POST", "/millrace/import", new ImportRoute(parsers)::importPage);
+    }
+
+    /**
+     * Tells whether only the current leader may give this answer. Clients take "not found" as final, a backup takes an export as complete,
+     * and the broker rejects records and deletes versions by what it reads. The other requests of serializers, and a schema that was found by
+     * its id, need no controller.
+     */
+    public static boolean needsCurrentLeader(RegistryRequest request, int status, boolean forBroker) {
+        if (status != 404 && (status != 200 || !request.method().equals("GET"))) {
+            return false;
+        }
+        String path = "/" + String.join("/", Target.parse(request.target()).path());
+        if (status == 404) {
+            return !path.startsWith("/associations") && !path.startsWith("/config");
+        }
+        return forBroker ? !path.startsWith("/schemas/") : path.equals(EXPORT);
+    }
+
+    static boolean isLatestVersion(List<String> path) {
+        return matches(Target.parse(VERSION).path(), path) && Call.isLatest(path.getLast());
+    }
+
+    private static boolean matches(List<String> pattern, List<String> path) {
+        return path.size() == pattern.size()
+                && IntStream.range(0, path.size())
+                        .allMatch(i ->
+                                pattern.get(i).equals(ANY) || pattern.get(i).equals(path.get(i)));
     }
 
     private void add(String method, String pattern, Function<Call, RegistryResponse> handler) {
@@ -88,7 +112,7 @@ final class Routes {
 
     Route find(String method, List<String> path) {
         return routes.stream()
-                .filter(route -> route.method().equals(method) && route.matches(path))
+                .filter(route -> route.method().equals(method) && matches(route.pattern(), path))
                 .findFirst()
                 .orElseThrow(() -> unknown(method, path));
     }
@@ -96,7 +120,7 @@ final class Routes {
     private RegistryException unknown(String method, List<String> path) {
         String text = "/" + String.join("/", path);
         List<String> methods = routes.stream()
-                .filter(route -> route.matches(path))
+                .filter(route -> matches(route.pattern(), path))
                 .map(Route::method)
                 .toList();
         if (!methods.isEmpty()) {

@@ -6,6 +6,7 @@ import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.ForwardedUser;
+import io.millrace.registry.rest.LatestDeletion;
 import io.millrace.registry.rest.RegistryApi;
 import io.millrace.security.acl.ClientAccess;
 import java.util.concurrent.CompletableFuture;

@@ -5,6 +5,7 @@ import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
+import io.millrace.registry.rest.Routes;
 import io.millrace.security.acl.ClientAccess;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -125,24 +126,10 @@ final class RoutedRequest {
 
     /** A leader that has just been replaced lacks the newest schemas. */
     private CompletableFuture<RegistryResponse> confirm(int leader, RegistryResponse response) {
-        return needsCurrentLeader(response)
+        return Routes.needsCurrentLeader(request, response.status(), user.isBroker())
                 ? withLatestImage(image ->
                         CompletableFuture.completedFuture(leader(image) == leader ? response : replaced(leader)))
                 : CompletableFuture.completedFuture(response);
-    }
-
-    /**
-     * Clients take "not found" as final, a backup takes an export as complete, and the broker rejects records and deletes versions by what it
-     * reads. The other requests of serializers, and a schema that was found by its id, need no controller.
-     */
-    private boolean needsCurrentLeader(RegistryResponse response) {
-        String target = request.target();
-        if (response.status() == 404) {
-            return !target.startsWith("/associations") && !target.startsWith("/config");
-        }
-        return response.status() == 200
-                && request.method().equals("GET")
-                && (user.isBroker() ? !target.startsWith("/schemas/") : target.startsWith("/millrace/export"));
     }
 
     private static RegistryResponse replaced(int leader) {

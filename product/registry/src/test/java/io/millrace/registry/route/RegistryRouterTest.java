@@ -102,6 +102,7 @@ class RegistryRouterTest {
         "false, GET, /subjects/s/versions/2, 404",
         "false, POST, /subjects/s, 404",
         "false, GET, /millrace/export, 200",
+        "false, GET, /contexts/./millrace/export, 200",
         "true, GET, /millrace/subjects/s/ids?offset=0, 200",
         "true, GET, /subjects/s/versions/latest, 200"
     })
@@ -137,6 +138,7 @@ class RegistryRouterTest {
     @ParameterizedTest
     @CsvSource({
         "latest, false, 7",
+        "%6Catest?notpermanent=true, false, 7?notpermanent=true",
         "-1?permanent=True, true, 7?permanent=True",
         "latest/?permanent=false, false, 7?permanent=false"
     })

@@ -1,38 +1,43 @@
-package io.millrace.registry.route;
+package io.millrace.registry.rest;
 
+import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
-import io.millrace.registry.rest.Responses;
+import io.millrace.registry.state.RegistryException;
 import io.millrace.security.acl.ClientAccess;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A request that deletes the latest version of a subject. It is sent with the number of that version, because each repetition during a
  * failover could otherwise delete another one.
  *
  * @param versions the path up to the version
- * @param query empty, or with its question mark
  */
-record LatestDeletion(RegistryRequest request, String versions, String query) {
-    private static final Pattern TARGET = Pattern.compile("([^?]*/versions/)(?:latest|-1)/*((?:\\?.*)?)");
-
+public record LatestDeletion(RegistryRequest request, String versions, boolean permanent) {
     /** Returns empty for all other requests. */
-    static Optional<LatestDeletion> of(RegistryRequest request) {
-        Matcher target = TARGET.matcher(request.target());
-        return request.method().equals("DELETE") && target.matches()
-                ? Optional.of(new LatestDeletion(request, target.group(1), target.group(2)))
-                : Optional.empty();
+    public static Optional<LatestDeletion> of(RegistryRequest request) {
+        if (!request.method().equals("DELETE")) {
+            return Optional.empty();
+        }
+        try {
+            Target target = Target.parse(request.target());
+            if (!Routes.isLatestVersion(target.path())) {
+                return Optional.empty();
+            }
+            String versions = "/subjects/" + RegistryClient.escape(target.path().get(1)) + "/versions/";
+            return Optional.of(new LatestDeletion(request, versions, target.flag("permanent")));
+        } catch (RegistryException invalid) {
+            return Optional.empty(); // the leader answers with this error
+        }
     }
 
     /** The broker looks up the number, so that the user needs only the permission to delete. */
-    CompletableFuture<RegistryResponse> send(
+    public CompletableFuture<RegistryResponse> send(
             ClientAccess user, BiFunction<ClientAccess, RegistryRequest, CompletableFuture<RegistryResponse>> route) {
-        boolean permanent = query.toLowerCase(Locale.ROOT).contains("permanent=true");
+        int mark = request.target().indexOf('?');
+        String query = mark < 0 ? "" : request.target().substring(mark);
         return route.apply(ClientAccess.UNRESTRICTED, RegistryRequest.get(versions + "latest?deleted=" + permanent))
                 .thenCompose(latest -> switch (latest.status()) {
                     case 200 ->

@@ -21,8 +21,6 @@ import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.monitoring.metrics.BrokerHealth;
 import io.millrace.monitoring.metrics.BrokerMetrics;
-import io.millrace.monitoring.metrics.MetricFamilies;
-import io.millrace.monitoring.metrics.MetricFamily;
 import io.millrace.monitoring.metrics.RegistryMetrics;
 import io.millrace.monitoring.metrics.export.MetricsServer;
 import io.millrace.monitoring.metrics.export.OtlpExporter;
@@ -36,9 +34,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Sets up the activity reports, and the metrics and health pages if they are configured. */
 final class MonitoringSetup {
@@ -158,22 +154,18 @@ final class MonitoringSetup {
                         groups,
                         new ConsumerLag(leaders, LAG_TIME_OF_METRICS),
                         shares.requests().partitions(),
-                        pushed),
+                        pushed,
+                        registry),
                 node::quorum);
-        Supplier<List<MetricFamily>> all = () -> {
-            MetricFamilies ofRegistry = new MetricFamilies();
-            registry.addTo(ofRegistry);
-            return Stream.concat(metrics.collect().stream(), ofRegistry.families().stream())
-                    .toList();
-        };
         if (otlp.isPresent()) {
-            opened.add(new OtlpExporter(otlp.get(), all, node.identity().clusterId() + "-" + broker.brokerId()))
+            opened.add(new OtlpExporter(
+                            otlp.get(), metrics::collect, node.identity().clusterId() + "-" + broker.brokerId()))
                     .start();
         }
         if (config.metrics().isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(opened.add(new MetricsServer(config.metrics().get().address(), all))
+        return Optional.of(opened.add(new MetricsServer(config.metrics().get().address(), metrics::collect))
                 .listen(health::notLive, health::notReady, this::damage));
     }
 

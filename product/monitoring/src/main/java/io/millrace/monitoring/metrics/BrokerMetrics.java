@@ -63,7 +63,8 @@ public final class BrokerMetrics {
                 new ListenerMetrics(network),
                 new LagMetrics(clients.groups(), clients.lag()),
                 new ShareGroupMetrics(clients.shares()),
-                new ClientMetrics(clients.pushed()));
+                new ClientMetrics(clients.pushed()),
+                clients.registry());
     }
 
     /**
@@ -73,7 +74,12 @@ public final class BrokerMetrics {
      * @param shares the partitions that share groups read from this broker
      * @param pushed the metrics that clients push
      */
-    public record Clients(CoordinatedGroups groups, ConsumerLag lag, SharePartitions shares, PushedMetrics pushed) {}
+    public record Clients(
+            CoordinatedGroups groups,
+            ConsumerLag lag,
+            SharePartitions shares,
+            PushedMetrics pushed,
+            RegistryMetrics registry) {}
 
     /**
      * What the background work of this broker has done since startup.

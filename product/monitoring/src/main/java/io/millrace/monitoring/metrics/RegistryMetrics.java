@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 
 /** Counts the requests of this broker's clients to the schema registry, and reports them with its size. Safe for any thread. */
-public final class RegistryMetrics {
+public final class RegistryMetrics implements MetricsSource {
     private final IntSupplier schemas;
     private final IntSupplier subjects;
     private final Map<Integer, LongAdder> byStatus = new ConcurrentHashMap<>();
@@ -20,6 +20,7 @@ public final class RegistryMetrics {
         byStatus.computeIfAbsent(status, _ -> new LongAdder()).increment();
     }
 
+    @Override
     public void addTo(MetricFamilies metrics) {
         metrics.counter(
                 "millrace_registry_requests_total",

@@ -8,4 +8,8 @@ import org.pcollections.PVector;
  *
  * @param partitions in the order of their indexes, from 0
  */
-public record TopicImage(String name, Uuid id, PVector<PartitionImage> partitions) {}
+public record TopicImage(String name, Uuid id, PVector<PartitionImage> partitions) {
+    public boolean hasPartition(int index) {
+        return index >= 0 && index < partitions.size();
+    }
+}

@@ -23,4 +23,10 @@ public interface BrokerRequests {
      */
     <T extends ApiMessage> CompletableFuture<T> send(
             int brokerId, ApiKeys key, short version, ApiMessage request, T response);
+
+    /** Sends a request in its latest version. */
+    default <T extends ApiMessage> CompletableFuture<T> sendLatest(int brokerId, ApiMessage request, T response) {
+        ApiKeys key = ApiKeys.forId(request.apiKey());
+        return send(brokerId, key, key.latestVersion(), request, response);
+    }
 }

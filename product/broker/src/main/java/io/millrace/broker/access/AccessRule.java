@@ -17,14 +17,4 @@ interface AccessRule<Q extends ApiMessage, R extends ApiMessage> {
      * @throws org.apache.kafka.common.errors.AuthorizationException if the whole request is refused
      */
     Restriction<R> restrict(Caller caller, Q request);
-
-    /** The same rule for messages whose classes the caller does not know. */
-    static <Q extends ApiMessage, R extends ApiMessage> AccessRule<ApiMessage, ApiMessage> of(
-            Class<Q> requestType, Class<R> responseType, AccessRule<Q, R> rule) {
-        return (caller, request) -> {
-            Restriction<R> restriction = rule.restrict(caller, requestType.cast(request));
-            return new Restriction<>(
-                    restriction.answer(), response -> restriction.completion().accept(responseType.cast(response)));
-        };
-    }
 }

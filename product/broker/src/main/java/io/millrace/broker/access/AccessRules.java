@@ -6,9 +6,11 @@ import static org.apache.kafka.common.acl.AclOperation.CLUSTER_ACTION;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE;
 import static org.apache.kafka.common.acl.AclOperation.DESCRIBE_CONFIGS;
 
+import io.millrace.broker.api.RequestTypes;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -56,32 +58,47 @@ final class AccessRules {
             DESCRIBE_CONFIGS,
             List.of(ApiKeys.DESCRIBE_CLIENT_QUOTAS, ApiKeys.LIST_CONFIG_RESOURCES));
 
-    private static final Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> RULES = rules();
+    private static final AccessRules ALL = new AccessRules();
 
-    private AccessRules() {}
+    private final Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules = new EnumMap<>(ApiKeys.class);
 
-    private static Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules() {
-        Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules = new EnumMap<>(ApiKeys.class);
+    private AccessRules() {
         CHECKED_ELSEWHERE.forEach(key -> rules.put(key, (caller, request) -> Restriction.none()));
         ON_CLUSTER.forEach((operation, keys) -> keys.forEach(key -> rules.put(key, onCluster(operation))));
-        RecordRules.addTo(rules);
-        TopicRules.addTo(rules);
-        GroupRules.addTo(rules);
-        ShareRules.addTo(rules);
-        StreamsRules.addTo(rules);
-        OffsetRules.addTo(rules);
-        TransactionRules.addTo(rules);
-        ConfigRules.addTo(rules);
-        return rules;
+        RecordRules.addTo(this);
+        TopicRules.addTo(this);
+        GroupRules.addTo(this);
+        ShareRules.addTo(this);
+        StreamsRules.addTo(this);
+        OffsetRules.addTo(this);
+        TransactionRules.addTo(this);
+        ConfigRules.addTo(this);
+    }
+
+    <Q extends ApiMessage, R extends ApiMessage> void add(
+            Class<Q> requestType, Class<R> responseType, AccessRule<Q, R> rule) {
+        rules.put(RequestTypes.key(requestType), (caller, request) -> {
+            Restriction<R> restriction = rule.restrict(caller, requestType.cast(request));
+            return new Restriction<>(
+                    restriction.answer(), response -> restriction.completion().accept(responseType.cast(response)));
+        });
+    }
+
+    /** Adds a request of a group's members, which needs only Read on the group. */
+    <Q extends ApiMessage> void addForMembers(Class<Q> requestType, Function<Q, String> groupId) {
+        add(requestType, ApiMessage.class, (caller, request) -> {
+            caller.requireGroup(AclOperation.READ, groupId.apply(request));
+            return Restriction.none();
+        });
     }
 
     static boolean has(ApiKeys key) {
-        return RULES.containsKey(key);
+        return ALL.rules.containsKey(key);
     }
 
     /** The rule of an API key. Keys without one are for brokers only. */
     static AccessRule<ApiMessage, ApiMessage> rule(ApiKeys key) {
-        return RULES.getOrDefault(key, onCluster(CLUSTER_ACTION));
+        return ALL.rules.getOrDefault(key, onCluster(CLUSTER_ACTION));
     }
 
     private static AccessRule<ApiMessage, ApiMessage> onCluster(AclOperation operation) {

@@ -27,20 +27,20 @@ public record Administrators(Set<KafkaPrincipal> file, List<ListenerLogins> list
                 .sorted()
                 .filter(broker -> hasAdministrator(before, broker) && !hasAdministrator(after, broker))
                 .findFirst()
-                .map(broker -> superUsers(after, broker).isEmpty()
+                .map(broker -> superUsers(file, after, broker).isEmpty()
                         ? "This change would leave broker " + broker
                                 + " without a super user, and nobody could add one."
                                 + " Keep " + BrokerAclKeys.SUPER_USERS + current(before, broker) + " for all brokers."
                                 + " AlterConfigs removes each setting that it does not name: name it, or use"
                                 + " IncrementalAlterConfigs."
                         : "This change would lock everybody out of broker " + broker + ": none of the super users "
-                                + text(superUsers(after, broker))
+                                + text(superUsers(file, after, broker))
                                 + " can log in at its listeners. Create the user first,"
                                 + " or keep a user that can log in in " + BrokerAclKeys.SUPER_USERS + '.');
     }
 
     private String current(ClusterImage image, int broker) {
-        Set<KafkaPrincipal> superUsers = superUsers(image, broker);
+        Set<KafkaPrincipal> superUsers = superUsers(file, image, broker);
         return superUsers.isEmpty() ? "" : '=' + text(superUsers);
     }
 
@@ -70,12 +70,12 @@ public record Administrators(Set<KafkaPrincipal> file, List<ListenerLogins> list
 
     /** Until the cluster has a super user or an ACL, every client is one. */
     private boolean hasAdministrator(ClusterImage image, int broker) {
-        return (!image.access().enforced() && superUsers(image, broker).isEmpty())
+        return (!image.access().enforced() && superUsers(file, image, broker).isEmpty())
                 || hasSuperUser(image, broker, name -> canLogIn(image, name));
     }
 
     private boolean hasSuperUser(ClusterImage image, int broker, Predicate<String> name) {
-        return superUsers(image, broker).stream()
+        return superUsers(file, image, broker).stream()
                 .filter(principal -> principal.getPrincipalType().equals(KafkaPrincipal.USER_TYPE))
                 .map(KafkaPrincipal::getName)
                 .anyMatch(name);
@@ -91,7 +91,7 @@ public record Administrators(Set<KafkaPrincipal> file, List<ListenerLogins> list
     }
 
     /** Those of the configuration file and those that were set later, so that a client cannot remove the operator's. */
-    private Set<KafkaPrincipal> superUsers(ClusterImage image, int broker) {
+    public static Set<KafkaPrincipal> superUsers(Set<KafkaPrincipal> file, ClusterImage image, int broker) {
         Set<KafkaPrincipal> superUsers = new HashSet<>(file);
         for (String name : List.of("", Integer.toString(broker))) {
             superUsers.addAll(Principals.parseList(image.configs(new ConfigResource(ConfigResource.Type.BROKER, name))

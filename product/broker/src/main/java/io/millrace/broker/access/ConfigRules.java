@@ -3,7 +3,6 @@ package io.millrace.broker.access;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -16,8 +15,6 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
@@ -26,20 +23,13 @@ import org.apache.kafka.common.resource.ResourceType;
 final class ConfigRules {
     private ConfigRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(
-                ApiKeys.DESCRIBE_CONFIGS,
-                AccessRule.of(
-                        DescribeConfigsRequestData.class, DescribeConfigsResponseData.class, ConfigRules::describe));
-        rules.put(
-                ApiKeys.ALTER_CONFIGS,
-                AccessRule.of(AlterConfigsRequestData.class, AlterConfigsResponseData.class, ConfigRules::alter));
-        rules.put(
-                ApiKeys.INCREMENTAL_ALTER_CONFIGS,
-                AccessRule.of(
-                        IncrementalAlterConfigsRequestData.class,
-                        IncrementalAlterConfigsResponseData.class,
-                        ConfigRules::alterIncrementally));
+    static void addTo(AccessRules rules) {
+        rules.add(DescribeConfigsRequestData.class, DescribeConfigsResponseData.class, ConfigRules::describe);
+        rules.add(AlterConfigsRequestData.class, AlterConfigsResponseData.class, ConfigRules::alter);
+        rules.add(
+                IncrementalAlterConfigsRequestData.class,
+                IncrementalAlterConfigsResponseData.class,
+                ConfigRules::alterIncrementally);
     }
 
     /** NONE if the client may do this. Resources of an unknown type are up to the handler. */

@@ -3,8 +3,6 @@ package io.millrace.broker.access;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -23,8 +21,6 @@ import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
 import org.apache.kafka.common.resource.ResourceType;
@@ -38,42 +34,22 @@ final class GroupRules {
 
     private GroupRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(ApiKeys.JOIN_GROUP, member(JoinGroupRequestData.class, JoinGroupRequestData::groupId));
-        rules.put(
-                ApiKeys.SYNC_GROUP,
-                AccessRule.of(SyncGroupRequestData.class, SyncGroupResponseData.class, GroupRules::sync));
-        rules.put(ApiKeys.HEARTBEAT, member(HeartbeatRequestData.class, HeartbeatRequestData::groupId));
-        rules.put(ApiKeys.LEAVE_GROUP, member(LeaveGroupRequestData.class, LeaveGroupRequestData::groupId));
-        rules.put(
-                ApiKeys.CONSUMER_GROUP_HEARTBEAT,
-                AccessRule.of(
-                        ConsumerGroupHeartbeatRequestData.class,
-                        ConsumerGroupHeartbeatResponseData.class,
-                        GroupRules::consumerHeartbeat));
-        rules.put(
-                ApiKeys.CONSUMER_GROUP_DESCRIBE,
-                AccessRule.of(
-                        ConsumerGroupDescribeRequestData.class,
-                        ConsumerGroupDescribeResponseData.class,
-                        GroupRules::describeConsumerGroups));
-        rules.put(
-                ApiKeys.DESCRIBE_GROUPS,
-                AccessRule.of(DescribeGroupsRequestData.class, DescribeGroupsResponseData.class, GroupRules::describe));
-        rules.put(
-                ApiKeys.LIST_GROUPS,
-                AccessRule.of(ListGroupsRequestData.class, ListGroupsResponseData.class, GroupRules::list));
-        rules.put(
-                ApiKeys.DELETE_GROUPS,
-                AccessRule.of(DeleteGroupsRequestData.class, DeleteGroupsResponseData.class, GroupRules::delete));
-    }
-
-    private static <Q extends ApiMessage> AccessRule<ApiMessage, ApiMessage> member(
-            Class<Q> requestType, Function<Q, String> groupId) {
-        return AccessRule.of(requestType, ApiMessage.class, (caller, request) -> {
-            caller.requireGroup(AclOperation.READ, groupId.apply(request));
-            return Restriction.none();
-        });
+    static void addTo(AccessRules rules) {
+        rules.addForMembers(JoinGroupRequestData.class, JoinGroupRequestData::groupId);
+        rules.add(SyncGroupRequestData.class, SyncGroupResponseData.class, GroupRules::sync);
+        rules.addForMembers(HeartbeatRequestData.class, HeartbeatRequestData::groupId);
+        rules.addForMembers(LeaveGroupRequestData.class, LeaveGroupRequestData::groupId);
+        rules.add(
+                ConsumerGroupHeartbeatRequestData.class,
+                ConsumerGroupHeartbeatResponseData.class,
+                GroupRules::consumerHeartbeat);
+        rules.add(
+                ConsumerGroupDescribeRequestData.class,
+                ConsumerGroupDescribeResponseData.class,
+                GroupRules::describeConsumerGroups);
+        rules.add(DescribeGroupsRequestData.class, DescribeGroupsResponseData.class, GroupRules::describe);
+        rules.add(ListGroupsRequestData.class, ListGroupsResponseData.class, GroupRules::list);
+        rules.add(DeleteGroupsRequestData.class, DeleteGroupsResponseData.class, GroupRules::delete);
     }
 
     /** As in Kafka, a request without the protocol is invalid, whoever sends it. */

@@ -17,8 +17,6 @@ import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.message.MetadataRequestData.MetadataRequestTopic;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
@@ -30,23 +28,17 @@ final class MetadataRules {
 
     private MetadataRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(
-                ApiKeys.METADATA,
-                AccessRule.of(MetadataRequestData.class, MetadataResponseData.class, MetadataRules::metadata));
-        rules.put(
-                ApiKeys.DESCRIBE_TOPIC_PARTITIONS,
-                AccessRule.of(
-                        DescribeTopicPartitionsRequestData.class,
-                        DescribeTopicPartitionsResponseData.class,
-                        MetadataRules::describePartitions));
-        rules.put(
-                ApiKeys.DESCRIBE_CLUSTER,
-                AccessRule.of(
-                        DescribeClusterRequestData.class,
-                        DescribeClusterResponseData.class,
-                        (caller, request) -> Restriction.complete(response -> response.setClusterAuthorizedOperations(
-                                caller.clusterOperations(response.clusterAuthorizedOperations())))));
+    static void addTo(AccessRules rules) {
+        rules.add(MetadataRequestData.class, MetadataResponseData.class, MetadataRules::metadata);
+        rules.add(
+                DescribeTopicPartitionsRequestData.class,
+                DescribeTopicPartitionsResponseData.class,
+                MetadataRules::describePartitions);
+        rules.add(
+                DescribeClusterRequestData.class,
+                DescribeClusterResponseData.class,
+                (caller, request) -> Restriction.complete(response -> response.setClusterAuthorizedOperations(
+                        caller.clusterOperations(response.clusterAuthorizedOperations()))));
     }
 
     private static Restriction<MetadataResponseData> metadata(Caller caller, MetadataRequestData request) {

@@ -25,8 +25,6 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopic;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetFetchResponse;
 import org.jspecify.annotations.Nullable;
@@ -39,16 +37,10 @@ final class OffsetRules {
 
     private OffsetRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(
-                ApiKeys.OFFSET_COMMIT,
-                AccessRule.of(OffsetCommitRequestData.class, OffsetCommitResponseData.class, OffsetRules::commit));
-        rules.put(
-                ApiKeys.OFFSET_FETCH,
-                AccessRule.of(OffsetFetchRequestData.class, OffsetFetchResponseData.class, OffsetRules::fetch));
-        rules.put(
-                ApiKeys.OFFSET_DELETE,
-                AccessRule.of(OffsetDeleteRequestData.class, OffsetDeleteResponseData.class, OffsetRules::delete));
+    static void addTo(AccessRules rules) {
+        rules.add(OffsetCommitRequestData.class, OffsetCommitResponseData.class, OffsetRules::commit);
+        rules.add(OffsetFetchRequestData.class, OffsetFetchResponseData.class, OffsetRules::fetch);
+        rules.add(OffsetDeleteRequestData.class, OffsetDeleteResponseData.class, OffsetRules::delete);
     }
 
     private static Restriction<OffsetCommitResponseData> commit(Caller caller, OffsetCommitRequestData request) {
@@ -131,9 +123,7 @@ final class OffsetRules {
     }
 
     private static Restriction<OffsetFetchResponseData> fetchOfOneGroup(Caller caller, OffsetFetchRequestData request) {
-        if (!caller.permitsGroup(AclOperation.DESCRIBE, request.groupId())) {
-            throw Errors.GROUP_AUTHORIZATION_FAILED.exception();
-        }
+        caller.requireGroup(AclOperation.DESCRIBE, request.groupId());
         if (request.topics() == null) {
             return Restriction.complete(response -> response.setTopics(response.topics().stream()
                     .filter(topic -> caller.allowsTopic(AclOperation.DESCRIBE, topic.name()))

@@ -1,7 +1,6 @@
 package io.millrace.broker.access;
 
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTopic;
@@ -23,8 +22,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Access rules of requests for records and offsets. */
@@ -34,26 +31,17 @@ final class RecordRules {
 
     private RecordRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(
-                ApiKeys.LIST_OFFSETS,
-                AccessRule.of(ListOffsetsRequestData.class, ListOffsetsResponseData.class, RecordRules::listOffsets));
-        rules.put(
-                ApiKeys.OFFSET_FOR_LEADER_EPOCH,
-                AccessRule.of(
-                        OffsetForLeaderEpochRequestData.class,
-                        OffsetForLeaderEpochResponseData.class,
-                        RecordRules::offsetForLeaderEpoch));
-        rules.put(
-                ApiKeys.DELETE_RECORDS,
-                AccessRule.of(
-                        DeleteRecordsRequestData.class, DeleteRecordsResponseData.class, RecordRules::deleteRecords));
-        rules.put(
-                ApiKeys.DESCRIBE_PRODUCERS,
-                AccessRule.of(
-                        DescribeProducersRequestData.class,
-                        DescribeProducersResponseData.class,
-                        RecordRules::describeProducers));
+    static void addTo(AccessRules rules) {
+        rules.add(ListOffsetsRequestData.class, ListOffsetsResponseData.class, RecordRules::listOffsets);
+        rules.add(
+                OffsetForLeaderEpochRequestData.class,
+                OffsetForLeaderEpochResponseData.class,
+                RecordRules::offsetForLeaderEpoch);
+        rules.add(DeleteRecordsRequestData.class, DeleteRecordsResponseData.class, RecordRules::deleteRecords);
+        rules.add(
+                DescribeProducersRequestData.class,
+                DescribeProducersResponseData.class,
+                RecordRules::describeProducers);
     }
 
     private static Restriction<ListOffsetsResponseData> listOffsets(Caller caller, ListOffsetsRequestData request) {

@@ -28,8 +28,6 @@ import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -37,48 +35,23 @@ import org.jspecify.annotations.Nullable;
 final class ShareRules {
     private ShareRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(
-                ApiKeys.SHARE_FETCH, AccessRule.of(ShareFetchRequestData.class, ApiMessage.class, (caller, request) -> {
-                    caller.requireGroup(AclOperation.READ, String.valueOf(request.groupId()));
-                    return Restriction.none();
-                }));
-        rules.put(
-                ApiKeys.SHARE_ACKNOWLEDGE,
-                AccessRule.of(ShareAcknowledgeRequestData.class, ApiMessage.class, (caller, request) -> {
-                    caller.requireGroup(AclOperation.READ, String.valueOf(request.groupId()));
-                    return Restriction.none();
-                }));
-        rules.put(
-                ApiKeys.SHARE_GROUP_HEARTBEAT,
-                AccessRule.of(
-                        ShareGroupHeartbeatRequestData.class,
-                        ShareGroupHeartbeatResponseData.class,
-                        ShareRules::heartbeat));
-        rules.put(
-                ApiKeys.SHARE_GROUP_DESCRIBE,
-                AccessRule.of(
-                        ShareGroupDescribeRequestData.class,
-                        ShareGroupDescribeResponseData.class,
-                        ShareRules::describe));
-        rules.put(
-                ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS,
-                AccessRule.of(
-                        DescribeShareGroupOffsetsRequestData.class,
-                        DescribeShareGroupOffsetsResponseData.class,
-                        ShareRules::describeOffsets));
-        rules.put(
-                ApiKeys.ALTER_SHARE_GROUP_OFFSETS,
-                AccessRule.of(
-                        AlterShareGroupOffsetsRequestData.class,
-                        AlterShareGroupOffsetsResponseData.class,
-                        ShareRules::alterOffsets));
-        rules.put(
-                ApiKeys.DELETE_SHARE_GROUP_OFFSETS,
-                AccessRule.of(
-                        DeleteShareGroupOffsetsRequestData.class,
-                        DeleteShareGroupOffsetsResponseData.class,
-                        ShareRules::deleteOffsets));
+    static void addTo(AccessRules rules) {
+        rules.addForMembers(ShareFetchRequestData.class, request -> String.valueOf(request.groupId()));
+        rules.addForMembers(ShareAcknowledgeRequestData.class, request -> String.valueOf(request.groupId()));
+        rules.add(ShareGroupHeartbeatRequestData.class, ShareGroupHeartbeatResponseData.class, ShareRules::heartbeat);
+        rules.add(ShareGroupDescribeRequestData.class, ShareGroupDescribeResponseData.class, ShareRules::describe);
+        rules.add(
+                DescribeShareGroupOffsetsRequestData.class,
+                DescribeShareGroupOffsetsResponseData.class,
+                ShareRules::describeOffsets);
+        rules.add(
+                AlterShareGroupOffsetsRequestData.class,
+                AlterShareGroupOffsetsResponseData.class,
+                ShareRules::alterOffsets);
+        rules.add(
+                DeleteShareGroupOffsetsRequestData.class,
+                DeleteShareGroupOffsetsResponseData.class,
+                ShareRules::deleteOffsets);
     }
 
     private static Restriction<ShareGroupHeartbeatResponseData> heartbeat(

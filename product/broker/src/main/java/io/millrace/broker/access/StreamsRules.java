@@ -2,7 +2,6 @@ package io.millrace.broker.access;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
@@ -11,8 +10,6 @@ import org.apache.kafka.common.message.StreamsGroupDescribeResponseData.Describe
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
@@ -21,26 +18,14 @@ import org.jspecify.annotations.Nullable;
 final class StreamsRules {
     private StreamsRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(
-                ApiKeys.STREAMS_GROUP_HEARTBEAT,
-                AccessRule.of(
-                        StreamsGroupHeartbeatRequestData.class,
-                        StreamsGroupHeartbeatResponseData.class,
-                        StreamsRules::heartbeat));
-        rules.put(
-                ApiKeys.STREAMS_GROUP_DESCRIBE,
-                AccessRule.of(
-                        StreamsGroupDescribeRequestData.class,
-                        StreamsGroupDescribeResponseData.class,
-                        StreamsRules::describe));
-        rules.put(
-                ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE,
-                AccessRule.of(
-                        StreamsGroupTopologyDescriptionUpdateRequestData.class, ApiMessage.class, (caller, request) -> {
-                            caller.requireGroup(AclOperation.READ, request.groupId());
-                            return Restriction.none();
-                        }));
+    static void addTo(AccessRules rules) {
+        rules.add(
+                StreamsGroupHeartbeatRequestData.class,
+                StreamsGroupHeartbeatResponseData.class,
+                StreamsRules::heartbeat);
+        rules.add(
+                StreamsGroupDescribeRequestData.class, StreamsGroupDescribeResponseData.class, StreamsRules::describe);
+        rules.addForMembers(StreamsGroupTopologyDescriptionUpdateRequestData.class, request -> request.groupId());
     }
 
     private static Restriction<StreamsGroupHeartbeatResponseData> heartbeat(

@@ -2,7 +2,6 @@ package io.millrace.broker.access;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreatePartitionsRequestData;
@@ -17,8 +16,6 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -30,20 +27,11 @@ final class TopicRules {
 
     private TopicRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
+    static void addTo(AccessRules rules) {
         MetadataRules.addTo(rules);
-        rules.put(
-                ApiKeys.CREATE_TOPICS,
-                AccessRule.of(CreateTopicsRequestData.class, CreateTopicsResponseData.class, TopicRules::create));
-        rules.put(
-                ApiKeys.DELETE_TOPICS,
-                AccessRule.of(DeleteTopicsRequestData.class, DeleteTopicsResponseData.class, TopicRules::delete));
-        rules.put(
-                ApiKeys.CREATE_PARTITIONS,
-                AccessRule.of(
-                        CreatePartitionsRequestData.class,
-                        CreatePartitionsResponseData.class,
-                        TopicRules::createPartitions));
+        rules.add(CreateTopicsRequestData.class, CreateTopicsResponseData.class, TopicRules::create);
+        rules.add(DeleteTopicsRequestData.class, DeleteTopicsResponseData.class, TopicRules::delete);
+        rules.add(CreatePartitionsRequestData.class, CreatePartitionsResponseData.class, TopicRules::createPartitions);
     }
 
     private static Restriction<CreateTopicsResponseData> create(Caller caller, CreateTopicsRequestData request) {

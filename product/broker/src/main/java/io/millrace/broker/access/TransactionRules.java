@@ -3,7 +3,6 @@ package io.millrace.broker.access;
 import io.millrace.metadata.InternalTopics;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
@@ -31,8 +30,6 @@ import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetComm
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 import org.apache.kafka.common.resource.ResourceType;
@@ -45,69 +42,42 @@ final class TransactionRules {
 
     private TransactionRules() {}
 
-    static void addTo(Map<ApiKeys, AccessRule<ApiMessage, ApiMessage>> rules) {
-        rules.put(
-                ApiKeys.FIND_COORDINATOR,
-                AccessRule.of(
-                        FindCoordinatorRequestData.class,
-                        FindCoordinatorResponseData.class,
-                        TransactionRules::findCoordinator));
-        rules.put(
-                ApiKeys.INIT_PRODUCER_ID,
-                AccessRule.of(
-                        InitProducerIdRequestData.class,
-                        InitProducerIdResponseData.class,
-                        TransactionRules::initProducerId));
-        rules.put(
-                ApiKeys.ADD_PARTITIONS_TO_TXN,
-                AccessRule.of(
-                        AddPartitionsToTxnRequestData.class,
-                        AddPartitionsToTxnResponseData.class,
-                        TransactionRules::addPartitions));
-        rules.put(
-                ApiKeys.ADD_OFFSETS_TO_TXN,
-                AccessRule.of(
-                        AddOffsetsToTxnRequestData.class, AddOffsetsToTxnResponseData.class, (caller, request) -> {
-                            caller.requireTransaction(AclOperation.WRITE, request.transactionalId());
-                            caller.requireGroup(AclOperation.READ, request.groupId());
-                            return Restriction.none();
-                        }));
-        rules.put(
-                ApiKeys.END_TXN, AccessRule.of(EndTxnRequestData.class, EndTxnResponseData.class, (caller, request) -> {
-                    caller.requireTransaction(AclOperation.WRITE, request.transactionalId());
-                    return Restriction.none();
-                }));
-        rules.put(
-                ApiKeys.TXN_OFFSET_COMMIT,
-                AccessRule.of(
-                        TxnOffsetCommitRequestData.class,
-                        TxnOffsetCommitResponseData.class,
-                        TransactionRules::commitOffsets));
-        rules.put(
-                ApiKeys.WRITE_TXN_MARKERS,
-                AccessRule.of(
-                        WriteTxnMarkersRequestData.class, WriteTxnMarkersResponseData.class, (caller, request) -> {
-                            if (!caller.access().allowsOnCluster(AclOperation.ALTER)) {
-                                caller.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
-                            }
-                            return Restriction.none();
-                        }));
-        rules.put(
-                ApiKeys.DESCRIBE_TRANSACTIONS,
-                AccessRule.of(
-                        DescribeTransactionsRequestData.class,
-                        DescribeTransactionsResponseData.class,
-                        TransactionRules::describe));
-        rules.put(
-                ApiKeys.LIST_TRANSACTIONS,
-                AccessRule.of(
-                        ListTransactionsRequestData.class,
-                        ListTransactionsResponseData.class,
-                        (caller, request) -> Restriction.complete(response ->
-                                response.setTransactionStates(response.transactionStates().stream()
-                                        .filter(state -> caller.allowsTransaction(
-                                                AclOperation.DESCRIBE, state.transactionalId()))
-                                        .toList()))));
+    static void addTo(AccessRules rules) {
+        rules.add(
+                FindCoordinatorRequestData.class, FindCoordinatorResponseData.class, TransactionRules::findCoordinator);
+        rules.add(InitProducerIdRequestData.class, InitProducerIdResponseData.class, TransactionRules::initProducerId);
+        rules.add(
+                AddPartitionsToTxnRequestData.class,
+                AddPartitionsToTxnResponseData.class,
+                TransactionRules::addPartitions);
+        rules.add(AddOffsetsToTxnRequestData.class, AddOffsetsToTxnResponseData.class, (caller, request) -> {
+            caller.requireTransaction(AclOperation.WRITE, request.transactionalId());
+            caller.requireGroup(AclOperation.READ, request.groupId());
+            return Restriction.none();
+        });
+        rules.add(EndTxnRequestData.class, EndTxnResponseData.class, (caller, request) -> {
+            caller.requireTransaction(AclOperation.WRITE, request.transactionalId());
+            return Restriction.none();
+        });
+        rules.add(TxnOffsetCommitRequestData.class, TxnOffsetCommitResponseData.class, TransactionRules::commitOffsets);
+        rules.add(WriteTxnMarkersRequestData.class, WriteTxnMarkersResponseData.class, (caller, request) -> {
+            if (!caller.access().allowsOnCluster(AclOperation.ALTER)) {
+                caller.access().requireOnCluster(AclOperation.CLUSTER_ACTION);
+            }
+            return Restriction.none();
+        });
+        rules.add(
+                DescribeTransactionsRequestData.class,
+                DescribeTransactionsResponseData.class,
+                TransactionRules::describe);
+        rules.add(
+                ListTransactionsRequestData.class,
+                ListTransactionsResponseData.class,
+                (caller, request) -> Restriction.complete(response ->
+                        response.setTransactionStates(response.transactionStates().stream()
+                                .filter(state ->
+                                        caller.allowsTransaction(AclOperation.DESCRIBE, state.transactionalId()))
+                                .toList())));
     }
 
     private static Restriction<FindCoordinatorResponseData> findCoordinator(
@@ -202,8 +172,7 @@ final class TransactionRules {
         }
         return caller.image()
                         .topic(topic)
-                        .filter(found ->
-                                index >= 0 && index < found.partitions().size())
+                        .filter(found -> found.hasPartition(index))
                         .isPresent()
                 ? Errors.OPERATION_NOT_ATTEMPTED
                 : Errors.UNKNOWN_TOPIC_OR_PARTITION;

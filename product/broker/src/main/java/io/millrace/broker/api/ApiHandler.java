@@ -20,10 +20,13 @@ import org.jspecify.annotations.Nullable;
  * @param <Q> message class of the request
  */
 public interface ApiHandler<Q extends ApiMessage> {
-    ApiKeys key();
-
     /** Message class of the request. */
     Class<Q> requestType();
+
+    /** A handler overrides this only if its message class is not one of Kafka's. */
+    default ApiKeys key() {
+        return RequestTypes.key(requestType());
+    }
 
     /** Lowest version that is advertised and accepted. */
     default short oldestVersion() {

@@ -6,14 +6,16 @@ import org.apache.kafka.common.protocol.ApiMessage;
 /** Stands before another handler and serves the same requests. A subclass decides which of them the other one handles. */
 public abstract class ForwardingHandler<Q extends ApiMessage> implements ApiHandler<Q> {
     protected final ApiHandler<Q> handler;
+    private final ApiKeys key;
 
     protected ForwardingHandler(ApiHandler<Q> handler) {
         this.handler = handler;
+        this.key = handler.key();
     }
 
     @Override
     public ApiKeys key() {
-        return handler.key();
+        return key;
     }
 
     @Override

@@ -25,19 +25,9 @@ import org.slf4j.LoggerFactory;
  * Registers a member of a cluster, together with the data that it may have lost since its last run. Only one process
  * can be registered with a broker id at a time.
  */
-final class BrokerRegistrar {
+record BrokerRegistrar(Path metaDirectory, MetadataLog metadata, RatisMetadataLog quorum) {
     private static final Logger LOG = LoggerFactory.getLogger(BrokerRegistrar.class);
     private static final long RETRY_MS = 100;
-
-    private final Path metaDirectory;
-    private final MetadataLog metadata;
-    private final RatisMetadataLog quorum;
-
-    BrokerRegistrar(Path metaDirectory, MetadataLog metadata, RatisMetadataLog quorum) {
-        this.metaDirectory = metaDirectory;
-        this.metadata = metadata;
-        this.quorum = quorum;
-    }
 
     /**
      * Waits while another process with this broker id is alive, and registers. Does not wait for the previous run of

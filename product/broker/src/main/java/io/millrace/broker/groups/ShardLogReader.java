@@ -18,27 +18,14 @@ import java.util.function.Supplier;
 /**
  * Reads a partition from start to end to load a shard, in chunks of whole batches. Reading blocks, so it runs on its
  * own threads. Afterwards it waits, without occupying a thread, until everything it has read is committed.
+ *
+ * @param leaderPartition returns the partition; throws if this broker no longer leads it in the epoch that is being
+ *     loaded
+ * @param closed completes when the broker stops
+ * @param chunkBytes how much is read at a time. A larger batch is still read as a whole
  */
-final class ShardLogReader {
-    private final Supplier<Partition> leaderPartition;
-    private final CompletableFuture<Void> closed;
-    private final Executor reader;
-    private final int chunkBytes;
-
-    /**
-     * @param leaderPartition returns the partition; throws if this broker no longer leads it in the epoch that is being
-     *     loaded
-     * @param closed completes when the broker stops
-     * @param chunkBytes how much is read at a time. A larger batch is still read as a whole
-     */
-    ShardLogReader(
-            Supplier<Partition> leaderPartition, CompletableFuture<Void> closed, int chunkBytes, Executor reader) {
-        this.leaderPartition = leaderPartition;
-        this.closed = closed;
-        this.reader = reader;
-        this.chunkBytes = chunkBytes;
-    }
-
+record ShardLogReader(
+        Supplier<Partition> leaderPartition, CompletableFuture<Void> closed, int chunkBytes, Executor reader) {
     CompletableFuture<Void> run(Consumer<ByteBuffer> sink) {
         return CompletableFuture.supplyAsync(leaderPartition, reader)
                 // Records that this broker still truncates as a follower would be loaded, and never be committed.

@@ -188,10 +188,7 @@ public final class LeaderLogs {
     }
 
     private Optional<TopicImage> topicOf(TopicPartition id) {
-        return image.get()
-                .topic(id.topic())
-                .filter(topic -> id.partition() >= 0
-                        && id.partition() < topic.partitions().size());
+        return image.get().topic(id.topic()).filter(topic -> topic.hasPartition(id.partition()));
     }
 
     private int leader(TopicPartition id) {

@@ -19,27 +19,16 @@ import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.internals.Topic;
 
-/** Makes a restore point of the reports of the leaders. Where one is missing, the previous point fills in, with an omission. Pure. */
-final class PointAssembly {
-    private final ClusterImage image;
-    private final Optional<RestoreOrigin> origin;
-    private final Optional<RestorePoint> previous;
-    private final PointReport reports;
-
+/**
+ * Makes a restore point of the reports of the leaders. Where one is missing, the previous point fills in, with an omission. Pure.
+ *
+ * @param image from directly after the cut
+ * @param origin from before the cut, since a restore that ends later is not wholly in the point
+ */
+record PointAssembly(
+        ClusterImage image, Optional<RestoreOrigin> origin, Optional<RestorePoint> previous, PointReport reports) {
     /** @param problem why the schemas are those of an earlier point */
     record Schemas(SavedSchemas saved, Optional<String> problem) {}
-
-    /**
-     * @param image from directly after the cut
-     * @param origin from before the cut, since a restore that ends later is not wholly in the point
-     */
-    PointAssembly(
-            ClusterImage image, Optional<RestoreOrigin> origin, Optional<RestorePoint> previous, PointReport reports) {
-        this.image = image;
-        this.origin = origin;
-        this.previous = previous;
-        this.reports = reports;
-    }
 
     /** @param rebased the partitions of the previous point, with the pointers from before the cut */
     RestorePoint point(

@@ -12,7 +12,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -32,10 +31,8 @@ record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
         if (coordinator == PartitionImage.NO_LEADER) {
             return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
         }
-        return brokers.send(
+        return brokers.sendLatest(
                         coordinator,
-                        ApiKeys.SHARE_GROUP_DESCRIBE,
-                        ApiKeys.SHARE_GROUP_DESCRIBE.latestVersion(),
                         new ShareGroupDescribeRequestData().setGroupIds(List.of(key.groupId())),
                         new ShareGroupDescribeResponseData())
                 .thenApply(response -> result(response.groups().getFirst(), key));

@@ -14,20 +14,11 @@ import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Asks the leaders of partitions for their high watermarks. Safe for any thread. */
-public final class LatestOffsets {
-    private final Supplier<ClusterImage> image;
-    private final BrokerRequests brokers;
-
-    public LatestOffsets(Supplier<ClusterImage> image, BrokerRequests brokers) {
-        this.image = image;
-        this.brokers = brokers;
-    }
-
+public record LatestOffsets(Supplier<ClusterImage> image, BrokerRequests brokers) {
     /** The high watermark of a partition, or the error of its leader. */
     public record Latest(Errors error, long offset) {
         private static final long UNKNOWN = -1;
@@ -76,12 +67,7 @@ public final class LatestOffsets {
         ListOffsetsRequestData request = new ListOffsetsRequestData()
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
                 .setTopics(List.copyOf(topics.values()));
-        return brokers.send(
-                        leader,
-                        ApiKeys.LIST_OFFSETS,
-                        ApiKeys.LIST_OFFSETS.latestVersion(),
-                        request,
-                        new ListOffsetsResponseData())
+        return brokers.sendLatest(leader, request, new ListOffsetsResponseData())
                 .thenApply(response -> {
                     response.topics()
                             .forEach(topic -> topic.partitions()

@@ -18,40 +18,22 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Sends requests to the share coordinator, which may be this broker or another one, and repeats them while it is not
  * available. Safe for any thread.
+ *
+ * @param local the share coordinator on this broker
+ * @param createTopic creates {@code __share_group_state} in the background
  */
-public final class ShareStateClient implements ShareStateStore {
+public record ShareStateClient(
+        int brokerId,
+        Supplier<ClusterImage> image,
+        ShareCoordinator local,
+        BrokerRequests brokers,
+        Supplier<Timestamps> clock,
+        WakeTimer timer,
+        Runnable createTopic)
+        implements ShareStateStore {
     private static final long TIMEOUT_MS = 30_000;
     private static final long RETRY_MS_MIN = 10;
     private static final long RETRY_MS_MAX = 500;
-
-    private final int brokerId;
-    private final Supplier<ClusterImage> image;
-    private final ShareCoordinator local;
-    private final BrokerRequests brokers;
-    private final Supplier<Timestamps> clock;
-    private final WakeTimer timer;
-    private final Runnable createTopic;
-
-    /**
-     * @param local the share coordinator on this broker
-     * @param createTopic creates {@code __share_group_state} in the background
-     */
-    public ShareStateClient(
-            int brokerId,
-            Supplier<ClusterImage> image,
-            ShareCoordinator local,
-            BrokerRequests brokers,
-            Supplier<Timestamps> clock,
-            WakeTimer timer,
-            Runnable createTopic) {
-        this.brokerId = brokerId;
-        this.image = image;
-        this.local = local;
-        this.brokers = brokers;
-        this.clock = clock;
-        this.timer = timer;
-        this.createTopic = createTopic;
-    }
 
     @Override
     public CompletableFuture<ShareStateResult> submit(ShareStateRequest request) {

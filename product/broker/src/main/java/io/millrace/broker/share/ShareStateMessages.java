@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -50,12 +49,7 @@ final class ShareStateMessages {
                         .setPartitions(List.of(new ReadShareGroupStateRequestData.PartitionData()
                                 .setPartition(key.partition())
                                 .setLeaderEpoch(read.leaderEpoch())))));
-        return brokers.send(
-                        broker,
-                        ApiKeys.READ_SHARE_GROUP_STATE,
-                        ApiKeys.READ_SHARE_GROUP_STATE.latestVersion(),
-                        request,
-                        new ReadShareGroupStateResponseData())
+        return brokers.sendLatest(broker, request, new ReadShareGroupStateResponseData())
                 .thenApply(response -> {
                     var found = response.results().getFirst().partitions().getFirst();
                     List<StateBatch> batches = found.stateBatches().stream()
@@ -80,12 +74,7 @@ final class ShareStateMessages {
                         .setPartitions(List.of(new ReadShareGroupStateSummaryRequestData.PartitionData()
                                 .setPartition(key.partition())
                                 .setLeaderEpoch(-1)))));
-        return brokers.send(
-                        broker,
-                        ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY,
-                        ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY.latestVersion(),
-                        request,
-                        new ReadShareGroupStateSummaryResponseData())
+        return brokers.sendLatest(broker, request, new ReadShareGroupStateSummaryResponseData())
                 .thenApply(response -> {
                     var found = response.results().getFirst().partitions().getFirst();
                     ShareState state = new ShareState(
@@ -112,12 +101,7 @@ final class ShareStateMessages {
                                 .setPartition(key.partition())
                                 .setStateEpoch(initialize.stateEpoch())
                                 .setStartOffset(initialize.startOffset())))));
-        return brokers.send(
-                        broker,
-                        ApiKeys.INITIALIZE_SHARE_GROUP_STATE,
-                        ApiKeys.INITIALIZE_SHARE_GROUP_STATE.latestVersion(),
-                        request,
-                        new InitializeShareGroupStateResponseData())
+        return brokers.sendLatest(broker, request, new InitializeShareGroupStateResponseData())
                 .thenApply(
                         response -> response.results().getFirst().partitions().getFirst())
                 .thenApply(done -> result(done.errorCode(), done.errorMessage(), ShareState.NONE));
@@ -144,12 +128,7 @@ final class ShareStateMessages {
                                 .setStartOffset(write.startOffset())
                                 .setDeliveryCompleteCount(write.finishedCount())
                                 .setStateBatches(batches)))));
-        return brokers.send(
-                        broker,
-                        ApiKeys.WRITE_SHARE_GROUP_STATE,
-                        ApiKeys.WRITE_SHARE_GROUP_STATE.latestVersion(),
-                        request,
-                        new WriteShareGroupStateResponseData())
+        return brokers.sendLatest(broker, request, new WriteShareGroupStateResponseData())
                 .thenApply(
                         response -> response.results().getFirst().partitions().getFirst())
                 .thenApply(done -> result(done.errorCode(), done.errorMessage(), ShareState.NONE));
@@ -163,12 +142,7 @@ final class ShareStateMessages {
                         .setTopicId(key.topicId())
                         .setPartitions(List.of(
                                 new DeleteShareGroupStateRequestData.PartitionData().setPartition(key.partition())))));
-        return brokers.send(
-                        broker,
-                        ApiKeys.DELETE_SHARE_GROUP_STATE,
-                        ApiKeys.DELETE_SHARE_GROUP_STATE.latestVersion(),
-                        request,
-                        new DeleteShareGroupStateResponseData())
+        return brokers.sendLatest(broker, request, new DeleteShareGroupStateResponseData())
                 .thenApply(
                         response -> response.results().getFirst().partitions().getFirst())
                 .thenApply(done -> result(done.errorCode(), done.errorMessage(), ShareState.NONE));

@@ -31,6 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class DeletedTopicSweeper implements MetadataLog.ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopicSweeper.class);
+
+    /** Appends must not use up the headroom of a volume, which can be 512 MiB or less, between two checks. */
     private static final long INTERVAL_MS = 250;
 
     /** Time for the deletion of files, before the free space is read again. */

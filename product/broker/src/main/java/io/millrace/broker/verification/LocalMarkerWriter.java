@@ -12,13 +12,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Writes transaction markers to partitions that this broker leads. Markers for __consumer_offsets go through the group
  * coordinator, which needs them in order with its own records. Thread-safe.
  */
-public final class LocalMarkerWriter {
-    private final GroupCoordinator groups;
-
-    public LocalMarkerWriter(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
+public record LocalMarkerWriter(GroupCoordinator groups) {
     /** Returns NONE when the marker is committed, otherwise the error of the partition leader. */
     public CompletableFuture<Errors> write(
             Partition partition,

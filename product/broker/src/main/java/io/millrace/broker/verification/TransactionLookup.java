@@ -29,18 +29,10 @@ import org.apache.kafka.common.protocol.Errors;
  * Looks up the transactions of producers at all transaction coordinators of the cluster. Blocks, so it needs a virtual
  * thread.
  */
-final class TransactionLookup {
+record TransactionLookup(BrokerRequests brokers, Supplier<ClusterImage> image) {
     private static final long RESPONSE_TIMEOUT_SECONDS = 30;
     /** Version of both requests. */
     private static final short VERSION = 0;
-
-    private final BrokerRequests brokers;
-    private final Supplier<ClusterImage> image;
-
-    TransactionLookup(BrokerRequests brokers, Supplier<ClusterImage> image) {
-        this.brokers = brokers;
-        this.image = image;
-    }
 
     /** A partition that is part of the transaction of a producer. */
     record TransactionPartition(long producerId, TopicPartition partition) {}
@@ -56,7 +48,6 @@ final class TransactionLookup {
         for (int coordinator : coordinators()) {
             ListTransactionsResponseData transactions = request(
                     coordinator,
-                    ApiKeys.LIST_TRANSACTIONS,
                     new ListTransactionsRequestData().setProducerIdFilters(List.copyOf(producerIds)),
                     new ListTransactionsResponseData());
             throwOnError(transactions.errorCode());
@@ -86,7 +77,6 @@ final class TransactionLookup {
             throws IOException, InterruptedException {
         DescribeTransactionsResponseData descriptions = request(
                 coordinator,
-                ApiKeys.DESCRIBE_TRANSACTIONS,
                 new DescribeTransactionsRequestData().setTransactionalIds(ids),
                 new DescribeTransactionsResponseData());
         for (TransactionState transaction : descriptions.transactionStates()) {
@@ -105,9 +95,10 @@ final class TransactionLookup {
         }
     }
 
-    private <T extends ApiMessage> T request(int coordinator, ApiKeys key, ApiMessage request, T response)
+    private <T extends ApiMessage> T request(int coordinator, ApiMessage request, T response)
             throws IOException, InterruptedException {
-        CompletableFuture<T> future = brokers.send(coordinator, key, VERSION, request, response);
+        CompletableFuture<T> future =
+                brokers.send(coordinator, ApiKeys.forId(request.apiKey()), VERSION, request, response);
         try {
             return future.get(RESPONSE_TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {

@@ -30,11 +30,6 @@ class RequestDispatcherTest {
         private int handled;
 
         @Override
-        public ApiKeys key() {
-            return ApiKeys.HEARTBEAT;
-        }
-
-        @Override
         public Class<HeartbeatRequestData> requestType() {
             return HeartbeatRequestData.class;
         }
@@ -54,10 +49,6 @@ class RequestDispatcherTest {
     }
 
     private static final class EmptyGroupList implements ApiHandler<ListGroupsRequestData> {
-        @Override
-        public ApiKeys key() {
-            return ApiKeys.LIST_GROUPS;
-        }
 
         @Override
         public Class<ListGroupsRequestData> requestType() {
@@ -102,5 +93,13 @@ class RequestDispatcherTest {
         assertThat(restricted.registry().ranges())
                 .extracting(range -> range.key())
                 .containsExactly(ApiKeys.LIST_GROUPS);
+    }
+
+    @Test
+    void findsTheKeyOfEveryRequestClass() {
+        assertThat(ApiKeys.values())
+                .filteredOn(ApiKeys::hasValidVersion)
+                .isNotEmpty()
+                .allMatch(key -> RequestTypes.key(key.messageType.newRequest().getClass()) == key);
     }
 }

@@ -35,7 +35,6 @@ import com.google.type.QuaternionProto;
 import com.google.type.TimeOfDayProto;
 import io.millrace.formats.schema.InvalidSchemaException;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -66,7 +65,7 @@ final class BuiltInFiles {
             "confluent/type/decimal.proto", DECIMAL,
             "confluent/types/decimal.proto", DECIMAL);
 
-    private static final Map<String, Supplier<FileDescriptor>> COMPILED = Map.ofEntries(
+    static final Map<String, Supplier<FileDescriptor>> COMPILED = Map.ofEntries(
             entry("google/protobuf/any.proto", AnyProto::getDescriptor),
             entry("google/protobuf/api.proto", ApiProto::getDescriptor),
             entry("google/protobuf/descriptor.proto", DescriptorProtos::getDescriptor),
@@ -100,10 +99,6 @@ final class BuiltInFiles {
     private static final Map<String, FileDescriptor> PARSED = new ConcurrentHashMap<>();
 
     private BuiltInFiles() {}
-
-    static Set<String> compiledNames() {
-        return COMPILED.keySet();
-    }
 
     static boolean contains(String path) {
         return COMPILED.containsKey(path) || SOURCES.containsKey(path);

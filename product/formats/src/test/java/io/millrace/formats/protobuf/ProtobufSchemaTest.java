@@ -69,7 +69,7 @@ class ProtobufSchemaTest {
 
     @Test
     void acceptsEveryBuiltInFileAsASchema() throws Exception {
-        for (String name : BuiltInFiles.compiledNames()) {
+        for (String name : BuiltInFiles.COMPILED.keySet()) {
             ParsedSchema schema =
                     parse(base64(Objects.requireNonNull(BuiltInFiles.find(name)).toProto()));
             assertThat(parse(schema.serialized()).canonical()).as(name).isEqualTo(schema.canonical());

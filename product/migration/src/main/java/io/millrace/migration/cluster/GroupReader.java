@@ -28,16 +28,8 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 
 /** Reads the positions of all groups of a running cluster. */
-final class GroupReader {
+record GroupReader(Admin admin, TransferWarnings warnings) {
     private static final String OFFSETS_TOPIC = Topic.GROUP_METADATA_TOPIC_NAME;
-
-    private final Admin admin;
-    private final TransferWarnings warnings;
-
-    GroupReader(Admin admin, TransferWarnings warnings) {
-        this.admin = admin;
-        this.warnings = warnings;
-    }
 
     /** @param partitions the partitions that are copied */
     List<GroupPositions> read(List<TopicPartition> partitions) {

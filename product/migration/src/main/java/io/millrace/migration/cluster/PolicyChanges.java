@@ -15,14 +15,8 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RetriableException;
 
 /** Sends repeatable changes to the target, and reports those that it rejects as omissions, one for each reason. */
-final class PolicyChanges {
+record PolicyChanges(TransferWarnings warnings) {
     private static final int NAMED_MAX = 10;
-
-    private final TransferWarnings warnings;
-
-    PolicyChanges(TransferWarnings warnings) {
-        this.warnings = warnings;
-    }
 
     /**
      * @param kind such as "ACLs"

@@ -26,26 +26,15 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaFilter;
 
-/** Reads the {@link ClusterPolicies} of a running cluster, as far as its version and the user's permissions allow. */
-public final class PolicyReader {
+/**
+ * Reads the {@link ClusterPolicies} of a running cluster, as far as its version and the user's permissions allow.
+ *
+ * @param cluster its name in warnings
+ * @param required whether a part that cannot be read is an omission
+ */
+public record PolicyReader(Admin admin, String cluster, boolean required, TransferWarnings warnings) {
     private static final Set<ConfigEntry.ConfigSource> OWN_SOURCES = Set.of(
             ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG, ConfigEntry.ConfigSource.DYNAMIC_CLIENT_METRICS_CONFIG);
-
-    private final Admin admin;
-    private final String cluster;
-    private final TransferWarnings warnings;
-    private final boolean required;
-
-    /**
-     * @param cluster its name in warnings
-     * @param required whether a part that cannot be read is an omission
-     */
-    public PolicyReader(Admin admin, String cluster, boolean required, TransferWarnings warnings) {
-        this.admin = admin;
-        this.cluster = cluster;
-        this.required = required;
-        this.warnings = warnings;
-    }
 
     /** @param fallback provides the parts that cannot be read */
     public ClusterPolicies read(ClusterPolicies fallback) {

@@ -20,26 +20,12 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /** Finds the point to restore, and checks its objects. Changes nothing. */
-final class PointSearch {
-    private final ObjectStore store;
-    private final PointOptions options;
-    private final boolean withSchemas;
-    private final PartitionWorkers workers;
-    private final TransferWarnings warnings;
-
-    PointSearch(
-            ObjectStore store,
-            PointOptions options,
-            boolean withSchemas,
-            PartitionWorkers workers,
-            TransferWarnings warnings) {
-        this.withSchemas = withSchemas;
-        this.store = store;
-        this.options = options;
-        this.workers = workers;
-        this.warnings = warnings;
-    }
-
+record PointSearch(
+        ObjectStore store,
+        PointOptions options,
+        boolean withSchemas,
+        PartitionWorkers workers,
+        TransferWarnings warnings) {
     /** @param origin the point of an earlier run, with which this one continues */
     PointSource find(Uuid target, Optional<RestoreOrigin> origin) {
         List<ListedPoint> all = ListedPoint.in(store);

@@ -11,26 +11,15 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsRequestData;
 import org.apache.kafka.common.message.GetTelemetrySubscriptionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /** GetTelemetrySubscriptions, version 0 (KIP-714): tells a client which metrics to push, and gives it an id for its pushes. */
-public final class GetTelemetrySubscriptionsHandler implements ApiHandler<GetTelemetrySubscriptionsRequestData> {
+public record GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry)
+        implements ApiHandler<GetTelemetrySubscriptionsRequestData> {
     /** The best ones first: clients take the first that they support. */
     private static final List<Byte> COMPRESSIONS = List.of(
             CompressionType.ZSTD.id, CompressionType.LZ4.id, CompressionType.GZIP.id, CompressionType.SNAPPY.id);
-
-    private final ClientTelemetry telemetry;
-
-    public GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry) {
-        this.telemetry = telemetry;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.GET_TELEMETRY_SUBSCRIPTIONS;
-    }
 
     @Override
     public Class<GetTelemetrySubscriptionsRequestData> requestType() {

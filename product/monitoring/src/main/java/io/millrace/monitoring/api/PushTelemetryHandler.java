@@ -9,23 +9,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.PushTelemetryRequestData;
 import org.apache.kafka.common.message.PushTelemetryResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /** PushTelemetry, version 0 (KIP-714): takes the metrics of a client, which appear at {@code /metrics}. */
-public final class PushTelemetryHandler implements ApiHandler<PushTelemetryRequestData> {
-    private final ClientTelemetry telemetry;
-
-    public PushTelemetryHandler(ClientTelemetry telemetry) {
-        this.telemetry = telemetry;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.PUSH_TELEMETRY;
-    }
-
+public record PushTelemetryHandler(ClientTelemetry telemetry) implements ApiHandler<PushTelemetryRequestData> {
     @Override
     public Class<PushTelemetryRequestData> requestType() {
         return PushTelemetryRequestData.class;

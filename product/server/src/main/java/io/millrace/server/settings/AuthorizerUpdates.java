@@ -1,20 +1,14 @@
 package io.millrace.server.settings;
 
+import io.millrace.broker.access.Administrators;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.command.AgreedBrokerKey;
-import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.security.acl.Authorizer;
-import io.millrace.security.acl.Principals;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Set;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicReference;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,7 +45,7 @@ public final class AuthorizerUpdates implements MetadataLog.ImageListener {
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
         if (!initialized || delta.hasBrokerConfigs() || !delta.brokers().isEmpty()) {
             authorizer.configure(new Authorizer.Settings(
-                    superUsers(after),
+                    Administrators.superUsers(file.superUsers(), after, brokerId),
                     file.allowIfNoAclFound(),
                     plaintextBrokers
                             && after.brokers().size() > 1
@@ -73,15 +67,5 @@ public final class AuthorizerUpdates implements MetadataLog.ImageListener {
         if (latest != null) {
             authorizer.update(latest.acls(), latest.enforced());
         }
-    }
-
-    private Set<KafkaPrincipal> superUsers(ClusterImage image) {
-        Set<KafkaPrincipal> superUsers = new HashSet<>(file.superUsers());
-        for (String broker : List.of("", Integer.toString(brokerId))) {
-            String added = image.configs(new ConfigResource(ConfigResource.Type.BROKER, broker))
-                    .getOrDefault(BrokerAclKeys.SUPER_USERS, "");
-            superUsers.addAll(Principals.parseList(added));
-        }
-        return superUsers;
     }
 }

@@ -22,7 +22,6 @@ import org.apache.kafka.common.message.CreateAclsRequestData;
 import org.apache.kafka.common.message.CreateAclsRequestData.AclCreation;
 import org.apache.kafka.common.message.CreateAclsResponseData;
 import org.apache.kafka.common.message.CreateAclsResponseData.AclCreationResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.CreateAclsRequest;
@@ -36,23 +35,11 @@ import org.slf4j.LoggerFactory;
  * <p>The first ACL ends the full access of all clients. If the cluster has no super user then, the client that creates
  * the ACL becomes one: otherwise nobody could change ACLs any more.
  */
-public final class CreateAclsHandler implements ApiHandler<CreateAclsRequestData> {
+public record CreateAclsHandler(MetadataLog metadata, Authorizer authorizer)
+        implements ApiHandler<CreateAclsRequestData> {
     private static final Logger LOG = LoggerFactory.getLogger(CreateAclsHandler.class);
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
     private static final int TIMEOUT_MS = 30_000;
-
-    private final MetadataLog metadata;
-    private final Authorizer authorizer;
-
-    public CreateAclsHandler(MetadataLog metadata, Authorizer authorizer) {
-        this.metadata = metadata;
-        this.authorizer = authorizer;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_ACLS;
-    }
 
     @Override
     public Class<CreateAclsRequestData> requestType() {

@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.DeleteAclsRequestData;
 import org.apache.kafka.common.message.DeleteAclsRequestData.DeleteAclsFilter;
 import org.apache.kafka.common.message.DeleteAclsResponseData;
 import org.apache.kafka.common.message.DeleteAclsResponseData.DeleteAclsFilterResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.requests.DeleteAclsResponse;
 import org.apache.kafka.common.resource.PatternType;
@@ -29,19 +28,8 @@ import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** DeleteAcls, versions 1 to 3 (KIP-140, 290): deletes the ACLs that match any of several filters, and returns them. */
-public final class DeleteAclsHandler implements ApiHandler<DeleteAclsRequestData> {
+public record DeleteAclsHandler(MetadataLog metadata) implements ApiHandler<DeleteAclsRequestData> {
     private static final int TIMEOUT_MS = 30_000;
-
-    private final MetadataLog metadata;
-
-    public DeleteAclsHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_ACLS;
-    }
 
     @Override
     public Class<DeleteAclsRequestData> requestType() {

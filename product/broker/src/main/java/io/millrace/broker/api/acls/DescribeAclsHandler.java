@@ -14,25 +14,13 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
 import org.apache.kafka.common.message.DescribeAclsRequestData;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** DescribeAcls, versions 1 to 3 (KIP-140, 290): returns the ACLs that match a filter. */
-public final class DescribeAclsHandler implements ApiHandler<DescribeAclsRequestData> {
-    private final MetadataLog metadata;
-
-    public DescribeAclsHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_ACLS;
-    }
-
+public record DescribeAclsHandler(MetadataLog metadata) implements ApiHandler<DescribeAclsRequestData> {
     @Override
     public Class<DescribeAclsRequestData> requestType() {
         return DescribeAclsRequestData.class;

@@ -11,7 +11,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.AddRaftVoterRequestData;
 import org.apache.kafka.common.message.AddRaftVoterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -25,11 +24,6 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
 
     public AddRaftVoterHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
         changes = new VoterChanges(metadata, quorum);
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ADD_RAFT_VOTER;
     }
 
     @Override

@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.AlterReplicaLogDirsRequestData.AlterRepli
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirPartitionResult;
 import org.apache.kafka.common.message.AlterReplicaLogDirsResponseData.AlterReplicaLogDirTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -34,20 +33,8 @@ import org.apache.kafka.common.protocol.Errors;
  * confirms that a move has started; it continues after a crash. For a partition without a replica here the response is
  * REPLICA_NOT_AVAILABLE or UNKNOWN_TOPIC_OR_PARTITION, and the directory is used if this broker gets the replica later.
  */
-public final class AlterReplicaLogDirsHandler implements ApiHandler<AlterReplicaLogDirsRequestData> {
-    private final AlterLogDirs moves;
-    private final Replicas replicas;
-
-    public AlterReplicaLogDirsHandler(AlterLogDirs moves, Replicas replicas) {
-        this.moves = moves;
-        this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_REPLICA_LOG_DIRS;
-    }
-
+public record AlterReplicaLogDirsHandler(AlterLogDirs moves, Replicas replicas)
+        implements ApiHandler<AlterReplicaLogDirsRequestData> {
     @Override
     public Class<AlterReplicaLogDirsRequestData> requestType() {
         return AlterReplicaLogDirsRequestData.class;

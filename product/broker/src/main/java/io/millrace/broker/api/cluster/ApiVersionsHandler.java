@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.ApiVersionsResponseData.ApiVersion;
 import org.apache.kafka.common.message.ApiVersionsResponseData.FinalizedFeatureKey;
 import org.apache.kafka.common.message.ApiVersionsResponseData.SupportedFeatureKey;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -52,11 +51,6 @@ public final class ApiVersionsHandler implements ApiHandler<ApiVersionsRequestDa
                 .sorted((first, second) -> Short.compare(first.key().id, second.key().id))
                 .toList();
         this.image = image;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.API_VERSIONS;
     }
 
     @Override

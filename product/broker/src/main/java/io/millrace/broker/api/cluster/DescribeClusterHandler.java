@@ -14,25 +14,13 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 
 /** DescribeCluster, versions 0 to 2 (KIP-700, 919, 1073). Controllers have no endpoints of their own. */
-public final class DescribeClusterHandler implements ApiHandler<DescribeClusterRequestData> {
+public record DescribeClusterHandler(MetadataLog metadata) implements ApiHandler<DescribeClusterRequestData> {
     private static final byte ENDPOINT_BROKERS = 1;
     private static final byte ENDPOINT_CONTROLLERS = 2;
-
-    private final MetadataLog metadata;
-
-    public DescribeClusterHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_CLUSTER;
-    }
 
     @Override
     public Class<DescribeClusterRequestData> requestType() {

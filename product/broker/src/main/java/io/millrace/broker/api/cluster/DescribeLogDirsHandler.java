@@ -27,7 +27,6 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsPartition;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -36,25 +35,9 @@ import org.jspecify.annotations.Nullable;
  * those that are being moved there. A partition that was never written to has no files yet; it is listed with size 0 in
  * the first online directory.
  */
-public final class DescribeLogDirsHandler implements ApiHandler<DescribeLogDirsRequestData> {
+public record DescribeLogDirsHandler(int brokerId, MetadataLog metadata, LogStore logs, Replicas replicas)
+        implements ApiHandler<DescribeLogDirsRequestData> {
     private static final LogSize EMPTY = new LogSize(0, 0);
-
-    private final int brokerId;
-    private final MetadataLog metadata;
-    private final LogStore logs;
-    private final Replicas replicas;
-
-    public DescribeLogDirsHandler(int brokerId, MetadataLog metadata, LogStore logs, Replicas replicas) {
-        this.brokerId = brokerId;
-        this.metadata = metadata;
-        this.logs = logs;
-        this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_LOG_DIRS;
-    }
 
     @Override
     public Class<DescribeLogDirsRequestData> requestType() {

@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.DescribeQuorumResponseData.ListenerCollec
 import org.apache.kafka.common.message.DescribeQuorumResponseData.Node;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.PartitionData;
 import org.apache.kafka.common.message.DescribeQuorumResponseData.ReplicaState;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,21 +28,9 @@ import org.jspecify.annotations.Nullable;
  * DescribeQuorum, versions 0 to 2 (KIP-595, 836, 853). Offsets are indexes in the log of the metadata quorum. A
  * stand-alone broker is its only voter and the leader in epoch 0; its offsets are versions of the cluster image.
  */
-public final class DescribeQuorumHandler implements ApiHandler<DescribeQuorumRequestData> {
+public record DescribeQuorumHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum)
+        implements ApiHandler<DescribeQuorumRequestData> {
     private static final short FIRST_VERSION_WITH_DIRECTORIES = 2;
-
-    private final MetadataLog metadata;
-    private final Supplier<CompletableFuture<QuorumState>> quorum;
-
-    public DescribeQuorumHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
-        this.metadata = metadata;
-        this.quorum = quorum;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_QUORUM;
-    }
 
     @Override
     public Class<DescribeQuorumRequestData> requestType() {

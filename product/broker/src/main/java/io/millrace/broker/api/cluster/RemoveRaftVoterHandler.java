@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
 import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * RemoveRaftVoter, version 0 (KIP-853). The broker remains an observer of the quorum and is not chosen as a voter until
@@ -21,11 +20,6 @@ public final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterR
 
     public RemoveRaftVoterHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
         changes = new VoterChanges(metadata, quorum);
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.REMOVE_RAFT_VOTER;
     }
 
     @Override

@@ -15,23 +15,11 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiError;
 
 /** UnregisterBroker, version 0 (KIP-631): removes a broker that will not return. */
-public final class UnregisterBrokerHandler implements ApiHandler<UnregisterBrokerRequestData> {
+public record UnregisterBrokerHandler(MetadataLog metadata) implements ApiHandler<UnregisterBrokerRequestData> {
     private static final long TIMEOUT_MS = 30_000;
-
-    private final MetadataLog metadata;
-
-    public UnregisterBrokerHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.UNREGISTER_BROKER;
-    }
 
     @Override
     public Class<UnregisterBrokerRequestData> requestType() {

@@ -7,25 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.UnregisterControllerRequestData;
 import org.apache.kafka.common.message.UnregisterControllerResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * UnregisterController, version 0. A controller of Millrace is part of a broker and has no registration of its own, so
  * there is never one to remove.
  */
-public final class UnregisterControllerHandler implements ApiHandler<UnregisterControllerRequestData> {
-    private final MetadataLog metadata;
-
-    public UnregisterControllerHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.UNREGISTER_CONTROLLER;
-    }
-
+public record UnregisterControllerHandler(MetadataLog metadata) implements ApiHandler<UnregisterControllerRequestData> {
     @Override
     public Class<UnregisterControllerRequestData> requestType() {
         return UnregisterControllerRequestData.class;

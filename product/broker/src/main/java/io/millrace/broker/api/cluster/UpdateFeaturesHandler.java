@@ -18,7 +18,6 @@ import org.apache.kafka.common.message.UpdateFeaturesRequestData;
 import org.apache.kafka.common.message.UpdateFeaturesRequestData.FeatureUpdateKey;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData;
 import org.apache.kafka.common.message.UpdateFeaturesResponseData.UpdatableFeatureResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -26,24 +25,13 @@ import org.apache.kafka.common.requests.ApiError;
  * UpdateFeatures, versions 0 to 2 (KIP-584, 778, 1022): changes Millrace's own feature level, which can only be raised,
  * and the levels of Kafka's features. If one update is invalid, none is made.
  */
-public final class UpdateFeaturesHandler implements ApiHandler<UpdateFeaturesRequestData> {
+public record UpdateFeaturesHandler(MetadataLog metadata) implements ApiHandler<UpdateFeaturesRequestData> {
     private static final byte UPGRADE = 1;
     private static final byte SAFE_DOWNGRADE = 2;
     private static final byte UNSAFE_DOWNGRADE = 3;
     private static final short FIRST_VERSION_WITH_UPGRADE_TYPE = 1;
     private static final short FIRST_VERSION_WITHOUT_RESULTS = 2;
     private static final String NO_DOWNGRADE = "Can't downgrade to a newer version.";
-
-    private final MetadataLog metadata;
-
-    public UpdateFeaturesHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.UPDATE_FEATURES;
-    }
 
     @Override
     public Class<UpdateFeaturesRequestData> requestType() {

@@ -17,16 +17,8 @@ import org.jspecify.annotations.Nullable;
  * Makes brokers eligible or ineligible as voters of the metadata quorum. The result is available when the decision is
  * durable; the quorum changes shortly after that.
  */
-final class VoterChanges {
+record VoterChanges(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
     private static final long TIMEOUT_MS = 30_000;
-
-    private final MetadataLog metadata;
-    private final Supplier<CompletableFuture<QuorumState>> quorum;
-
-    VoterChanges(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
-        this.metadata = metadata;
-        this.quorum = quorum;
-    }
 
     /** A broker with its metadata directory. The same broker with a new directory is a different voter. */
     record Voter(int id, Uuid directory) {}

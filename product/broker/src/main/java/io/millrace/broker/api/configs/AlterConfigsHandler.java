@@ -19,26 +19,11 @@ import org.apache.kafka.common.message.AlterConfigsRequestData.AlterConfigsResou
 import org.apache.kafka.common.message.AlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.AlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.jspecify.annotations.Nullable;
 
 /** AlterConfigs, versions 0 to 2 (KIP-133): replaces all dynamic configurations of a resource. */
-public final class AlterConfigsHandler implements ApiHandler<AlterConfigsRequestData> {
-    private final MetadataLog metadata;
-    private final ConfigChangePlanner planner;
-    private final ChangeSubmitter submitter;
-
-    public AlterConfigsHandler(MetadataLog metadata, ConfigChangePlanner planner, ChangeSubmitter submitter) {
-        this.metadata = metadata;
-        this.planner = planner;
-        this.submitter = submitter;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_CONFIGS;
-    }
-
+public record AlterConfigsHandler(MetadataLog metadata, ConfigChangePlanner planner, ChangeSubmitter submitter)
+        implements ApiHandler<AlterConfigsRequestData> {
     @Override
     public Class<AlterConfigsRequestData> requestType() {
         return AlterConfigsRequestData.class;

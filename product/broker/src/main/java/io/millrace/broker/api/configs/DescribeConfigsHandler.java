@@ -24,7 +24,6 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfig
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -32,22 +31,8 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>Gap: loggers cannot be configured yet and are described as empty.
  */
-public final class DescribeConfigsHandler implements ApiHandler<DescribeConfigsRequestData> {
-    private final int brokerId;
-    private final MetadataLog metadata;
-    private final EffectiveConfig effective;
-
-    public DescribeConfigsHandler(int brokerId, MetadataLog metadata, EffectiveConfig effective) {
-        this.brokerId = brokerId;
-        this.metadata = metadata;
-        this.effective = effective;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_CONFIGS;
-    }
-
+public record DescribeConfigsHandler(int brokerId, MetadataLog metadata, EffectiveConfig effective)
+        implements ApiHandler<DescribeConfigsRequestData> {
     @Override
     public Class<DescribeConfigsRequestData> requestType() {
         return DescribeConfigsRequestData.class;

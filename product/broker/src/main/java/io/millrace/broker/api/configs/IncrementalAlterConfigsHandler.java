@@ -19,29 +19,14 @@ import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterC
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * IncrementalAlterConfigs, versions 0 and 1 (KIP-339): sets or deletes single configurations, and appends to or
  * subtracts from lists.
  */
-public final class IncrementalAlterConfigsHandler implements ApiHandler<IncrementalAlterConfigsRequestData> {
-    private final MetadataLog metadata;
-    private final ConfigChangePlanner planner;
-    private final ChangeSubmitter submitter;
-
-    public IncrementalAlterConfigsHandler(
-            MetadataLog metadata, ConfigChangePlanner planner, ChangeSubmitter submitter) {
-        this.metadata = metadata;
-        this.planner = planner;
-        this.submitter = submitter;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.INCREMENTAL_ALTER_CONFIGS;
-    }
-
+public record IncrementalAlterConfigsHandler(
+        MetadataLog metadata, ConfigChangePlanner planner, ChangeSubmitter submitter)
+        implements ApiHandler<IncrementalAlterConfigsRequestData> {
     @Override
     public Class<IncrementalAlterConfigsRequestData> requestType() {
         return IncrementalAlterConfigsRequestData.class;

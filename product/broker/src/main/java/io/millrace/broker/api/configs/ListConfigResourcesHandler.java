@@ -12,31 +12,19 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ListConfigResourcesRequestData;
 import org.apache.kafka.common.message.ListConfigResourcesResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * ListConfigResources, versions 0 and 1 (KIP-1000, 1142). Version 0 lists only client metrics subscriptions. Topics and
  * brokers are always listed, groups and subscriptions only if they have dynamic configurations.
  */
-public final class ListConfigResourcesHandler implements ApiHandler<ListConfigResourcesRequestData> {
+public record ListConfigResourcesHandler(MetadataLog metadata) implements ApiHandler<ListConfigResourcesRequestData> {
     private static final List<ConfigResource.Type> TYPES = List.of(
             ConfigResource.Type.GROUP,
             ConfigResource.Type.CLIENT_METRICS,
             ConfigResource.Type.BROKER_LOGGER,
             ConfigResource.Type.BROKER,
             ConfigResource.Type.TOPIC);
-
-    private final MetadataLog metadata;
-
-    public ListConfigResourcesHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_CONFIG_RESOURCES;
-    }
 
     @Override
     public Class<ListConfigResourcesRequestData> requestType() {

@@ -4,7 +4,6 @@ import io.millrace.metadata.config.DescribedConfig;
 import java.nio.ByteBuffer;
 import java.util.IdentityHashMap;
 import java.util.List;
-import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsSynonym;
@@ -48,7 +47,7 @@ final class SharedConfigResults {
                 .setConfigSource(config.source().id())
                 .setIsSensitive(config.key().sensitive())
                 .setSynonyms(request.includeSynonyms() ? synonyms(config) : List.of())
-                .setConfigType(type(config.key().type()).id())
+                .setConfigType(ConfigType.valueOf(config.key().type().name()).id())
                 .setDocumentation(request.includeDocumentation() ? config.key().documentation() : null);
         result.encode(version);
         return result;
@@ -61,20 +60,6 @@ final class SharedConfigResults {
                         .setValue(synonym.value())
                         .setSource(synonym.source().id()))
                 .toList();
-    }
-
-    private static ConfigType type(ConfigDef.Type type) {
-        return switch (type) {
-            case BOOLEAN -> ConfigType.BOOLEAN;
-            case STRING -> ConfigType.STRING;
-            case INT -> ConfigType.INT;
-            case SHORT -> ConfigType.SHORT;
-            case LONG -> ConfigType.LONG;
-            case DOUBLE -> ConfigType.DOUBLE;
-            case LIST -> ConfigType.LIST;
-            case CLASS -> ConfigType.CLASS;
-            case PASSWORD -> ConfigType.PASSWORD;
-        };
     }
 
     /** A result that is encoded in advance. Its bytes are shared, so they do not count as memory of the response. */

@@ -7,22 +7,11 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
 import org.apache.kafka.common.message.ConsumerGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ConsumerGroupDescribe, versions 0 and 1: describes groups of the consumer protocol (KIP-848, 1099). */
-public final class ConsumerGroupDescribeHandler implements ApiHandler<ConsumerGroupDescribeRequestData> {
-    private final GroupCoordinator groups;
-
-    public ConsumerGroupDescribeHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CONSUMER_GROUP_DESCRIBE;
-    }
-
+public record ConsumerGroupDescribeHandler(GroupCoordinator groups)
+        implements ApiHandler<ConsumerGroupDescribeRequestData> {
     @Override
     public Class<ConsumerGroupDescribeRequestData> requestType() {
         return ConsumerGroupDescribeRequestData.class;

@@ -6,24 +6,13 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ConsumerGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * ConsumerGroupHeartbeat, versions 0 and 1: joins, keeps up and leaves a group of the consumer protocol (KIP-848,
  * 1082).
  */
-public final class ConsumerGroupHeartbeatHandler implements ApiHandler<ConsumerGroupHeartbeatRequestData> {
-    private final GroupCoordinator groups;
-
-    public ConsumerGroupHeartbeatHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CONSUMER_GROUP_HEARTBEAT;
-    }
-
+public record ConsumerGroupHeartbeatHandler(GroupCoordinator groups)
+        implements ApiHandler<ConsumerGroupHeartbeatRequestData> {
     @Override
     public Class<ConsumerGroupHeartbeatRequestData> requestType() {
         return ConsumerGroupHeartbeatRequestData.class;

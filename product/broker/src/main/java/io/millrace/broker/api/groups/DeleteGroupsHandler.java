@@ -8,21 +8,9 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData;
 import org.apache.kafka.common.message.DeleteGroupsResponseData.DeletableGroupResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** DeleteGroups, versions 0 to 3 (KIP-229). A group that the request names more than once has one result. */
-public final class DeleteGroupsHandler implements ApiHandler<DeleteGroupsRequestData> {
-    private final GroupCoordinator groups;
-
-    public DeleteGroupsHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_GROUPS;
-    }
-
+public record DeleteGroupsHandler(GroupCoordinator groups) implements ApiHandler<DeleteGroupsRequestData> {
     @Override
     public Class<DeleteGroupsRequestData> requestType() {
         return DeleteGroupsRequestData.class;

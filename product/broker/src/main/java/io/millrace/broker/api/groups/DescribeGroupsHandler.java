@@ -8,22 +8,10 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData;
 import org.apache.kafka.common.message.DescribeGroupsResponseData.DescribedGroup;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** DescribeGroups, versions 0 to 6: describes groups of the classic protocol (KIP-345, 430, 1043). */
-public final class DescribeGroupsHandler implements ApiHandler<DescribeGroupsRequestData> {
-    private final GroupCoordinator groups;
-
-    public DescribeGroupsHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_GROUPS;
-    }
-
+public record DescribeGroupsHandler(GroupCoordinator groups) implements ApiHandler<DescribeGroupsRequestData> {
     @Override
     public Class<DescribeGroupsRequestData> requestType() {
         return DescribeGroupsRequestData.class;

@@ -16,7 +16,6 @@ import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
 
@@ -25,34 +24,15 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest.CoordinatorType;
  * group, a transactional id or a partition of a share group. The first request creates the internal topic. Until it exists the response is
  * COORDINATOR_NOT_AVAILABLE, and the client retries.
  */
-public final class FindCoordinatorHandler implements ApiHandler<FindCoordinatorRequestData> {
+public record FindCoordinatorHandler(
+        MetadataLog metadata, OfflineReplicas offlineReplicas, AutoTopics autoTopics, CoordinatorReadiness readiness)
+        implements ApiHandler<FindCoordinatorRequestData> {
     private static final short FIRST_VERSION_WITH_SEVERAL_KEYS = 4;
     private static final int NO_NODE = -1;
-
-    private final MetadataLog metadata;
-    private final OfflineReplicas offlineReplicas;
-    private final AutoTopics autoTopics;
-    private final CoordinatorReadiness readiness;
 
     /** Tells whether the leader of a coordinator partition has started to coordinate it. */
     public interface CoordinatorReadiness {
         boolean isReady(String topic, int partition, int leader);
-    }
-
-    public FindCoordinatorHandler(
-            MetadataLog metadata,
-            OfflineReplicas offlineReplicas,
-            AutoTopics autoTopics,
-            CoordinatorReadiness readiness) {
-        this.metadata = metadata;
-        this.offlineReplicas = offlineReplicas;
-        this.autoTopics = autoTopics;
-        this.readiness = readiness;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.FIND_COORDINATOR;
     }
 
     @Override

@@ -6,21 +6,9 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** Heartbeat, versions 0 to 4: keeps a member of a classic group alive (KIP-345). */
-public final class HeartbeatHandler implements ApiHandler<HeartbeatRequestData> {
-    private final GroupCoordinator groups;
-
-    public HeartbeatHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.HEARTBEAT;
-    }
-
+public record HeartbeatHandler(GroupCoordinator groups) implements ApiHandler<HeartbeatRequestData> {
     @Override
     public Class<HeartbeatRequestData> requestType() {
         return HeartbeatRequestData.class;

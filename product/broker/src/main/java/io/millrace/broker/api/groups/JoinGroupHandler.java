@@ -6,26 +6,14 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.JoinGroupRequestData;
 import org.apache.kafka.common.message.JoinGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * JoinGroup, versions 0 to 9 (KIP-62, 345, 394, 559, 800, 814). The response is sent when the rebalance has gathered
  * all members.
  */
-public final class JoinGroupHandler implements ApiHandler<JoinGroupRequestData> {
+public record JoinGroupHandler(GroupCoordinator groups) implements ApiHandler<JoinGroupRequestData> {
     private static final int REBALANCE_TIMEOUT_MISSING = -1;
     private static final short FIRST_VERSION_WITH_NULLABLE_PROTOCOL = 7;
-
-    private final GroupCoordinator groups;
-
-    public JoinGroupHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.JOIN_GROUP;
-    }
 
     @Override
     public Class<JoinGroupRequestData> requestType() {

@@ -8,26 +8,14 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.LeaveGroupRequestData;
 import org.apache.kafka.common.message.LeaveGroupRequestData.MemberIdentity;
 import org.apache.kafka.common.message.LeaveGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * LeaveGroup, versions 0 to 5 (KIP-345, 800). Before version 3 the request has a single member, whose error is the
  * error of the response.
  */
-public final class LeaveGroupHandler implements ApiHandler<LeaveGroupRequestData> {
+public record LeaveGroupHandler(GroupCoordinator groups) implements ApiHandler<LeaveGroupRequestData> {
     private static final short FIRST_VERSION_WITH_MEMBERS = 3;
-
-    private final GroupCoordinator groups;
-
-    public LeaveGroupHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LEAVE_GROUP;
-    }
 
     @Override
     public Class<LeaveGroupRequestData> requestType() {

@@ -6,21 +6,9 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ListGroupsRequestData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** ListGroups, versions 0 to 5: lists the groups that this broker coordinates (KIP-518, 848). */
-public final class ListGroupsHandler implements ApiHandler<ListGroupsRequestData> {
-    private final GroupCoordinator groups;
-
-    public ListGroupsHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_GROUPS;
-    }
-
+public record ListGroupsHandler(GroupCoordinator groups) implements ApiHandler<ListGroupsRequestData> {
     @Override
     public Class<ListGroupsRequestData> requestType() {
         return ListGroupsRequestData.class;

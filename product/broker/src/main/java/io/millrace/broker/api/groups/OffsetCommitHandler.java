@@ -8,27 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * OffsetCommit, versions 2 to 10 (KIP-211, 320, 345, 848). This handler rejects offsets of topics and partitions that
  * do not exist. The group coordinator commits the others; it gets both the name and the id of each topic.
  */
-public final class OffsetCommitHandler implements ApiHandler<OffsetCommitRequestData> {
+public record OffsetCommitHandler(MetadataLog metadata, GroupCoordinator groups)
+        implements ApiHandler<OffsetCommitRequestData> {
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 10;
-
-    private final MetadataLog metadata;
-    private final GroupCoordinator groups;
-
-    public OffsetCommitHandler(MetadataLog metadata, GroupCoordinator groups) {
-        this.metadata = metadata;
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_COMMIT;
-    }
 
     @Override
     public Class<OffsetCommitRequestData> requestType() {

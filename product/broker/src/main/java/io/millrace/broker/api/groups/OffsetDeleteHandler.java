@@ -14,27 +14,14 @@ import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponsePartition;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopic;
 import org.apache.kafka.common.message.OffsetDeleteResponseData.OffsetDeleteResponseTopicCollection;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * OffsetDelete, version 0 (KIP-496). The group coordinator is called even if none of the partitions exists: an error of
  * the group, such as GROUP_ID_NOT_FOUND, replaces the results of the partitions.
  */
-public final class OffsetDeleteHandler implements ApiHandler<OffsetDeleteRequestData> {
-    private final MetadataLog metadata;
-    private final GroupCoordinator groups;
-
-    public OffsetDeleteHandler(MetadataLog metadata, GroupCoordinator groups) {
-        this.metadata = metadata;
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_DELETE;
-    }
-
+public record OffsetDeleteHandler(MetadataLog metadata, GroupCoordinator groups)
+        implements ApiHandler<OffsetDeleteRequestData> {
     @Override
     public Class<OffsetDeleteRequestData> requestType() {
         return OffsetDeleteRequestData.class;

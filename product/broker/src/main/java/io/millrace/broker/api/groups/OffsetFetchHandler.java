@@ -23,30 +23,17 @@ import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
 import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * OffsetFetch, versions 1 to 10: committed offsets of one group, from version 8 on of several groups (KIP-447, 709,
  * 848). From version 10 on requests and responses contain topic ids; the group coordinator uses names.
  */
-public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestData> {
+public record OffsetFetchHandler(MetadataLog metadata, GroupCoordinator groups)
+        implements ApiHandler<OffsetFetchRequestData> {
     private static final short FIRST_VERSION_WITH_GROUPS = 8;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 10;
     private static final long CATCH_UP_MS = 1_000;
-
-    private final MetadataLog metadata;
-    private final GroupCoordinator groups;
-
-    public OffsetFetchHandler(MetadataLog metadata, GroupCoordinator groups) {
-        this.metadata = metadata;
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_FETCH;
-    }
 
     @Override
     public Class<OffsetFetchRequestData> requestType() {
@@ -61,7 +48,7 @@ public final class OffsetFetchHandler implements ApiHandler<OffsetFetchRequestDa
             return fetchAll(context, request, Errors.NONE);
         }
         // Another broker may have told the client that a topic is restored. Without its offsets it would skip or repeat
-        // records.
+        // records. Every unknown name waits, because a topic can be restored under another name.
         boolean hasDeleted =
                 unknown.stream().anyMatch(name -> !image.deleted().named(name).isEmpty());
         return catchUp(context)

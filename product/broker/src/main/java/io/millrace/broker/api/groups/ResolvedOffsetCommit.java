@@ -52,8 +52,7 @@ final class ResolvedOffsetCommit {
         topic.setName(topicImage.name()).setTopicId(topicImage.id());
         List<OffsetCommitRequestPartition> existingPartitions = new ArrayList<>();
         for (OffsetCommitRequestPartition partition : topic.partitions()) {
-            if (partition.partitionIndex() >= 0
-                    && partition.partitionIndex() < topicImage.partitions().size()) {
+            if (topicImage.hasPartition(partition.partitionIndex())) {
                 existingPartitions.add(partition);
             } else {
                 reject(topic, partition, Errors.UNKNOWN_TOPIC_OR_PARTITION);

@@ -7,23 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.SyncGroupRequestData;
 import org.apache.kafka.common.message.SyncGroupResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** SyncGroup, versions 0 to 5 (KIP-345, 559). The response is sent when the assignment is in the log. */
-public final class SyncGroupHandler implements ApiHandler<SyncGroupRequestData> {
+public record SyncGroupHandler(GroupCoordinator groups) implements ApiHandler<SyncGroupRequestData> {
     private static final short FIRST_VERSION_WITH_PROTOCOL = 5;
-
-    private final GroupCoordinator groups;
-
-    public SyncGroupHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SYNC_GROUP;
-    }
 
     @Override
     public Class<SyncGroupRequestData> requestType() {

@@ -26,7 +26,6 @@ import org.apache.kafka.common.message.TxnOffsetCommitRequestData.TxnOffsetCommi
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponsePartition;
 import org.apache.kafka.common.message.TxnOffsetCommitResponseData.TxnOffsetCommitResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.OffsetCommitRequest;
 
@@ -35,27 +34,11 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
  * producer's transaction. The group's partition of __consumer_offsets must be part of the transaction. From version 5
  * on the broker adds it, before that the client does.
  */
-public final class TxnOffsetCommitHandler implements ApiHandler<TxnOffsetCommitRequestData> {
+public record TxnOffsetCommitHandler(
+        MetadataLog metadata, Replicas replicas, GroupCoordinator groups, TransactionVerifier verifier)
+        implements ApiHandler<TxnOffsetCommitRequestData> {
     private static final short FIRST_VERSION_WITH_LOAD_IN_PROGRESS = 2;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 6;
-
-    private final MetadataLog metadata;
-    private final Replicas replicas;
-    private final GroupCoordinator groups;
-    private final TransactionVerifier verifier;
-
-    public TxnOffsetCommitHandler(
-            MetadataLog metadata, Replicas replicas, GroupCoordinator groups, TransactionVerifier verifier) {
-        this.metadata = metadata;
-        this.replicas = replicas;
-        this.groups = groups;
-        this.verifier = verifier;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.TXN_OFFSET_COMMIT;
-    }
 
     @Override
     public Class<TxnOffsetCommitRequestData> requestType() {

@@ -17,7 +17,6 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
 import org.apache.kafka.common.message.AlterClientQuotasResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -25,19 +24,8 @@ import org.apache.kafka.common.requests.ApiError;
  * AlterClientQuotas, versions 0 and 1 (KIP-546): sets and removes quotas of users, client ids and IP addresses. Each
  * entry succeeds or fails independently.
  */
-public final class AlterClientQuotasHandler implements ApiHandler<AlterClientQuotasRequestData> {
+public record AlterClientQuotasHandler(MetadataLog metadata) implements ApiHandler<AlterClientQuotasRequestData> {
     private static final int TIMEOUT_MS = 30_000;
-
-    private final MetadataLog metadata;
-
-    public AlterClientQuotasHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_CLIENT_QUOTAS;
-    }
 
     @Override
     public Class<AlterClientQuotasRequestData> requestType() {

@@ -17,7 +17,6 @@ import org.apache.kafka.common.message.DescribeClientQuotasResponseData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntityData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.EntryData;
 import org.apache.kafka.common.message.DescribeClientQuotasResponseData.ValueData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.requests.ApiError;
@@ -26,21 +25,10 @@ import org.apache.kafka.common.requests.ApiError;
  * DescribeClientQuotas, versions 0 and 1 (KIP-546): the quotas of the users, client ids and IP addresses that match a
  * filter.
  */
-public final class DescribeClientQuotasHandler implements ApiHandler<DescribeClientQuotasRequestData> {
+public record DescribeClientQuotasHandler(MetadataLog metadata) implements ApiHandler<DescribeClientQuotasRequestData> {
     private static final byte EXACT = 0;
     private static final byte DEFAULT = 1;
     private static final byte SPECIFIED = 2;
-
-    private final MetadataLog metadata;
-
-    public DescribeClientQuotasHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_CLIENT_QUOTAS;
-    }
 
     @Override
     public Class<DescribeClientQuotasRequestData> requestType() {

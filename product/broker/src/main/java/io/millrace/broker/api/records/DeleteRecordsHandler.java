@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsTop
 import org.apache.kafka.common.message.DeleteRecordsResponseData;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsPartitionResult;
 import org.apache.kafka.common.message.DeleteRecordsResponseData.DeleteRecordsTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,23 +28,12 @@ import org.jspecify.annotations.Nullable;
  * DeleteRecords, versions 0 to 2 (KIP-107): advances the log start offset of partitions. The response is sent when no
  * replica can bring the records back.
  */
-public final class DeleteRecordsHandler implements ApiHandler<DeleteRecordsRequestData> {
+public record DeleteRecordsHandler(Replicas replicas) implements ApiHandler<DeleteRecordsRequestData> {
     private static final long TO_HIGH_WATERMARK = -1;
     private static final long UNKNOWN = -1;
 
     /** As in Kafka, the request's timeout is for followers. Without any, this limits the wait for a stalled disk. */
     private static final int DISK_TIMEOUT_MS = 60_000;
-
-    private final Replicas replicas;
-
-    public DeleteRecordsHandler(Replicas replicas) {
-        this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_RECORDS;
-    }
 
     @Override
     public Class<DeleteRecordsRequestData> requestType() {

@@ -17,25 +17,13 @@ import org.apache.kafka.common.message.DescribeProducersResponseData;
 import org.apache.kafka.common.message.DescribeProducersResponseData.PartitionResponse;
 import org.apache.kafka.common.message.DescribeProducersResponseData.ProducerState;
 import org.apache.kafka.common.message.DescribeProducersResponseData.TopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * DescribeProducers, version 0 (KIP-664): returns the producers that a partition remembers, with their open
  * transactions. Followers respond, too, so that replicas can be compared.
  */
-public final class DescribeProducersHandler implements ApiHandler<DescribeProducersRequestData> {
-    private final Replicas replicas;
-
-    public DescribeProducersHandler(Replicas replicas) {
-        this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_PRODUCERS;
-    }
-
+public record DescribeProducersHandler(Replicas replicas) implements ApiHandler<DescribeProducersRequestData> {
     @Override
     public Class<DescribeProducersRequestData> requestType() {
         return DescribeProducersRequestData.class;

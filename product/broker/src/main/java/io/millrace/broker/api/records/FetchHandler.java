@@ -13,7 +13,6 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -37,11 +36,6 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
             Replication replication, FetchSessions sessions, Supplier<ClusterImage> image, int responseBytesMax) {
         this.reader = new PartitionReader(replication, image, responseBytesMax);
         this.sessions = sessions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.FETCH;
     }
 
     @Override

@@ -30,7 +30,6 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -41,7 +40,7 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Without tiered storage the last two return no offset, and earliest local is the same as earliest. A search in tiered storage occupies
  * no thread while it waits, and ends with REQUEST_TIMED_OUT after the time limit (KIP-1075, version 10).
  */
-public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestData> {
+public record ListOffsetsHandler(Replicas replicas) implements ApiHandler<ListOffsetsRequestData> {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
     private static final long MAX_TIMESTAMP = -3;
@@ -52,17 +51,6 @@ public final class ListOffsetsHandler implements ApiHandler<ListOffsetsRequestDa
     private static final short FIRST_VERSION_WITH_LEADER_EPOCH = 4;
     private static final short FIRST_VERSION_WITH_OFFSET_NOT_AVAILABLE = 5;
     private static final int UNKNOWN = -1;
-
-    private final Replicas replicas;
-
-    public ListOffsetsHandler(Replicas replicas) {
-        this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_OFFSETS;
-    }
 
     @Override
     public Class<ListOffsetsRequestData> requestType() {

@@ -14,22 +14,10 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.OffsetForLeaderEpochResponseData.OffsetForLeaderTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** OffsetForLeaderEpoch, versions 2 to 4: returns the end offset of a leader epoch (KIP-101, 279, 320). */
-public final class OffsetForLeaderEpochHandler implements ApiHandler<OffsetForLeaderEpochRequestData> {
-    private final Replicas replicas;
-
-    public OffsetForLeaderEpochHandler(Replicas replicas) {
-        this.replicas = replicas;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.OFFSET_FOR_LEADER_EPOCH;
-    }
-
+public record OffsetForLeaderEpochHandler(Replicas replicas) implements ApiHandler<OffsetForLeaderEpochRequestData> {
     @Override
     public Class<OffsetForLeaderEpochRequestData> requestType() {
         return OffsetForLeaderEpochRequestData.class;

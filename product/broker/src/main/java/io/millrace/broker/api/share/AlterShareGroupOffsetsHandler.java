@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData.AlterSh
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData.AlterShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +28,8 @@ import org.jspecify.annotations.Nullable;
  * AlterShareGroupOffsets, version 0: sets where a share group without members starts to read (KIP-932). Creates the
  * group if it does not exist.
  */
-public final class AlterShareGroupOffsetsHandler implements ApiHandler<AlterShareGroupOffsetsRequestData> {
-    private final ShareGroupOffsets offsets;
-
-    public AlterShareGroupOffsetsHandler(ShareGroupOffsets offsets) {
-        this.offsets = offsets;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_SHARE_GROUP_OFFSETS;
-    }
-
+public record AlterShareGroupOffsetsHandler(ShareGroupOffsets offsets)
+        implements ApiHandler<AlterShareGroupOffsetsRequestData> {
     @Override
     public Class<AlterShareGroupOffsetsRequestData> requestType() {
         return AlterShareGroupOffsetsRequestData.class;
@@ -82,7 +71,7 @@ public final class AlterShareGroupOffsetsHandler implements ApiHandler<AlterShar
     }
 
     private static boolean exists(@Nullable TopicImage topic, int partition) {
-        return topic != null && partition >= 0 && partition < topic.partitions().size();
+        return topic != null && topic.hasPartition(partition);
     }
 
     private static ShareStateTopic known(@Nullable TopicImage image, AlterShareGroupOffsetsRequestTopic topic) {

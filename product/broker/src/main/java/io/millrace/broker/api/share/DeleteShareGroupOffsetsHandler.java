@@ -19,7 +19,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData.DeleteShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -27,18 +26,8 @@ import org.jspecify.annotations.Nullable;
  * DeleteShareGroupOffsets, version 0: deletes what a share group without members has read of topics (KIP-932). When it
  * reads them again, it starts as for the first time.
  */
-public final class DeleteShareGroupOffsetsHandler implements ApiHandler<DeleteShareGroupOffsetsRequestData> {
-    private final ShareGroupOffsets offsets;
-
-    public DeleteShareGroupOffsetsHandler(ShareGroupOffsets offsets) {
-        this.offsets = offsets;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_SHARE_GROUP_OFFSETS;
-    }
-
+public record DeleteShareGroupOffsetsHandler(ShareGroupOffsets offsets)
+        implements ApiHandler<DeleteShareGroupOffsetsRequestData> {
     @Override
     public Class<DeleteShareGroupOffsetsRequestData> requestType() {
         return DeleteShareGroupOffsetsRequestData.class;

@@ -10,12 +10,11 @@ import org.apache.kafka.common.message.DeleteShareGroupStateRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.DeleteStateResult;
 import org.apache.kafka.common.message.DeleteShareGroupStateResponseData.PartitionResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** DeleteShareGroupState, version 0: deletes the state of share-partitions (KIP-932). For brokers only. */
 public final class DeleteShareGroupStateHandler extends ShareStateHandler<DeleteShareGroupStateRequestData> {
     public DeleteShareGroupStateHandler(ShareStateStore states) {
-        super(ApiKeys.DELETE_SHARE_GROUP_STATE, DeleteShareGroupStateRequestData.class, states);
+        super(DeleteShareGroupStateRequestData.class, states);
     }
 
     @Override

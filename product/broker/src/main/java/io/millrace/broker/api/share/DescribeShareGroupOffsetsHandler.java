@@ -25,7 +25,6 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseGroup;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponsePartition;
 import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.DescribeShareGroupOffsetsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -33,19 +32,9 @@ import org.jspecify.annotations.Nullable;
  * DescribeShareGroupOffsets, versions 0 and 1 (KIP-932, KIP-1226): returns where share groups are in their partitions,
  * and how many records wait for them. Partitions without state have no offset, which is not an error.
  */
-public final class DescribeShareGroupOffsetsHandler implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
+public record DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets)
+        implements ApiHandler<DescribeShareGroupOffsetsRequestData> {
     private static final long UNKNOWN_LAG = -1;
-
-    private final ShareGroupOffsets offsets;
-
-    public DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets) {
-        this.offsets = offsets;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_SHARE_GROUP_OFFSETS;
-    }
 
     @Override
     public Class<DescribeShareGroupOffsetsRequestData> requestType() {

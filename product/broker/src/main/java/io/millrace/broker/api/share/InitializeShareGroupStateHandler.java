@@ -11,12 +11,11 @@ import org.apache.kafka.common.message.InitializeShareGroupStateRequestData.Part
 import org.apache.kafka.common.message.InitializeShareGroupStateResponseData;
 import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.InitializeStateResult;
 import org.apache.kafka.common.message.InitializeShareGroupStateResponseData.PartitionResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** InitializeShareGroupState, version 0: sets where a share group starts in partitions (KIP-932). For brokers only. */
 public final class InitializeShareGroupStateHandler extends ShareStateHandler<InitializeShareGroupStateRequestData> {
     public InitializeShareGroupStateHandler(ShareStateStore states) {
-        super(ApiKeys.INITIALIZE_SHARE_GROUP_STATE, InitializeShareGroupStateRequestData.class, states);
+        super(InitializeShareGroupStateRequestData.class, states);
     }
 
     @Override

@@ -12,13 +12,12 @@ import org.apache.kafka.common.message.ReadShareGroupStateResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData.PartitionResult;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData.ReadStateResult;
 import org.apache.kafka.common.message.ReadShareGroupStateResponseData.StateBatch;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ReadShareGroupState, version 0: returns the state of share-partitions to the leader of the partitions (KIP-932). For brokers only. */
 public final class ReadShareGroupStateHandler extends ShareStateHandler<ReadShareGroupStateRequestData> {
     public ReadShareGroupStateHandler(ShareStateStore states) {
-        super(ApiKeys.READ_SHARE_GROUP_STATE, ReadShareGroupStateRequestData.class, states);
+        super(ReadShareGroupStateRequestData.class, states);
     }
 
     @Override

@@ -10,12 +10,11 @@ import org.apache.kafka.common.message.ReadShareGroupStateSummaryRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData.PartitionResult;
 import org.apache.kafka.common.message.ReadShareGroupStateSummaryResponseData.ReadStateSummaryResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** ReadShareGroupStateSummary, versions 0 and 1: returns the start offsets of share-partitions (KIP-932). For brokers only. */
 public final class ReadShareGroupStateSummaryHandler extends ShareStateHandler<ReadShareGroupStateSummaryRequestData> {
     public ReadShareGroupStateSummaryHandler(ShareStateStore states) {
-        super(ApiKeys.READ_SHARE_GROUP_STATE_SUMMARY, ReadShareGroupStateSummaryRequestData.class, states);
+        super(ReadShareGroupStateSummaryRequestData.class, states);
     }
 
     @Override

@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.ShareAcknowledgeResponseData.LeaderIdAndE
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.NodeEndpoint;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.PartitionData;
 import org.apache.kafka.common.message.ShareAcknowledgeResponseData.ShareAcknowledgeTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,18 +28,7 @@ import org.jspecify.annotations.Nullable;
  * ShareAcknowledge, versions 1 and 2: accepts, releases, rejects or renews records (KIP-932, KIP-1222). The response is
  * sent when the result is stored. Session epoch -1 ends the member's session.
  */
-public final class ShareAcknowledgeHandler implements ApiHandler<ShareAcknowledgeRequestData> {
-    private final ShareRequests shares;
-
-    public ShareAcknowledgeHandler(ShareRequests shares) {
-        this.shares = shares;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_ACKNOWLEDGE;
-    }
-
+public record ShareAcknowledgeHandler(ShareRequests shares) implements ApiHandler<ShareAcknowledgeRequestData> {
     @Override
     public Class<ShareAcknowledgeRequestData> requestType() {
         return ShareAcknowledgeRequestData.class;

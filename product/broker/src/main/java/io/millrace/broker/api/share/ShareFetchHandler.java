@@ -13,28 +13,16 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.message.ShareFetchRequestData;
 import org.apache.kafka.common.message.ShareFetchResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * ShareFetch, versions 1 and 2: locks records for a member of a share group and returns them (KIP-932), in whole batches
  * or with an exact limit (KIP-1206). The request can acknowledge earlier records, and renew their locks (KIP-1222).
+ *
+ * @param responseBytesMax {@code fetch.max.bytes} of the broker
  */
-public final class ShareFetchHandler implements ApiHandler<ShareFetchRequestData> {
-    private final ShareRequests shares;
-    private final int responseBytesMax;
-
-    /** @param responseBytesMax {@code fetch.max.bytes} of the broker */
-    public ShareFetchHandler(ShareRequests shares, int responseBytesMax) {
-        this.shares = shares;
-        this.responseBytesMax = responseBytesMax;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_FETCH;
-    }
-
+public record ShareFetchHandler(ShareRequests shares, int responseBytesMax)
+        implements ApiHandler<ShareFetchRequestData> {
     @Override
     public Class<ShareFetchRequestData> requestType() {
         return ShareFetchRequestData.class;

@@ -7,22 +7,10 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** ShareGroupDescribe, version 1: describes share groups and their members (KIP-932). */
-public final class ShareGroupDescribeHandler implements ApiHandler<ShareGroupDescribeRequestData> {
-    private final GroupCoordinator groups;
-
-    public ShareGroupDescribeHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_GROUP_DESCRIBE;
-    }
-
+public record ShareGroupDescribeHandler(GroupCoordinator groups) implements ApiHandler<ShareGroupDescribeRequestData> {
     @Override
     public Class<ShareGroupDescribeRequestData> requestType() {
         return ShareGroupDescribeRequestData.class;

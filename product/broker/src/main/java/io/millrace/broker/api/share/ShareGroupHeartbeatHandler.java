@@ -7,21 +7,10 @@ import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ShareGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.ShareGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** ShareGroupHeartbeat, version 1: joins, keeps up and leaves a share group (KIP-932). */
-public final class ShareGroupHeartbeatHandler implements ApiHandler<ShareGroupHeartbeatRequestData> {
-    private final GroupCoordinator groups;
-
-    public ShareGroupHeartbeatHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SHARE_GROUP_HEARTBEAT;
-    }
-
+public record ShareGroupHeartbeatHandler(GroupCoordinator groups)
+        implements ApiHandler<ShareGroupHeartbeatRequestData> {
     @Override
     public Class<ShareGroupHeartbeatRequestData> requestType() {
         return ShareGroupHeartbeatRequestData.class;

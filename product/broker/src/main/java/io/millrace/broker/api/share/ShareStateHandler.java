@@ -11,25 +11,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
 /** The base of the handlers for requests of brokers to the share coordinator. */
 abstract class ShareStateHandler<Q extends ApiMessage> implements ApiHandler<Q> {
-    private final ApiKeys key;
+
     private final Class<Q> requestType;
     private final ShareStateStore states;
 
     /** @param states the share coordinator on this broker */
-    ShareStateHandler(ApiKeys key, Class<Q> requestType, ShareStateStore states) {
-        this.key = key;
+    ShareStateHandler(Class<Q> requestType, ShareStateStore states) {
+
         this.requestType = requestType;
         this.states = states;
-    }
-
-    @Override
-    public final ApiKeys key() {
-        return key;
     }
 
     @Override

@@ -12,12 +12,11 @@ import org.apache.kafka.common.message.WriteShareGroupStateRequestData.Partition
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData.PartitionResult;
 import org.apache.kafka.common.message.WriteShareGroupStateResponseData.WriteStateResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** WriteShareGroupState, versions 0 and 1: stores changes of share-partitions for the leader of the partitions (KIP-932). For brokers only. */
 public final class WriteShareGroupStateHandler extends ShareStateHandler<WriteShareGroupStateRequestData> {
     public WriteShareGroupStateHandler(ShareStateStore states) {
-        super(ApiKeys.WRITE_SHARE_GROUP_STATE, WriteShareGroupStateRequestData.class, states);
+        super(WriteShareGroupStateRequestData.class, states);
     }
 
     @Override

@@ -17,18 +17,12 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 
 /** Creates the internal topics of Kafka Streams applications, as if the member had sent a CreateTopics request. */
-public final class InternalTopicCreation {
+public record InternalTopicCreation(CreateTopicsHandler handler) {
     /** Below the session timeout of members, since the response to their heartbeat waits for the topics. */
     private static final int TIMEOUT_MS = 5_000;
 
     private static final short DEFAULT_REPLICATION_FACTOR = -1;
     private static final int MAX_PROBLEMS = 3;
-
-    private final CreateTopicsHandler handler;
-
-    public InternalTopicCreation(CreateTopicsHandler handler) {
-        this.handler = handler;
-    }
 
     /** Returns what went wrong, if anything. */
     CompletableFuture<Optional<String>> create(RequestContext context, List<InternalTopic> topics) {

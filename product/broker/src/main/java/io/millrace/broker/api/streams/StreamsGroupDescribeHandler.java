@@ -7,27 +7,16 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.StreamsGroupDescribeRequestData;
 import org.apache.kafka.common.message.StreamsGroupDescribeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * StreamsGroupDescribe, versions 0 and 1: describes streams groups, their topology and members (KIP-1071). Topology
  * descriptions (KIP-1331) need a plug-in in Kafka, and are reported as not stored.
  */
-public final class StreamsGroupDescribeHandler implements ApiHandler<StreamsGroupDescribeRequestData> {
+public record StreamsGroupDescribeHandler(GroupCoordinator groups)
+        implements ApiHandler<StreamsGroupDescribeRequestData> {
     private static final byte NOT_REQUESTED = 0;
     private static final byte NOT_STORED = 1;
-
-    private final GroupCoordinator groups;
-
-    public StreamsGroupDescribeHandler(GroupCoordinator groups) {
-        this.groups = groups;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.STREAMS_GROUP_DESCRIBE;
-    }
 
     @Override
     public Class<StreamsGroupDescribeRequestData> requestType() {

@@ -9,27 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatRequestData;
 import org.apache.kafka.common.message.StreamsGroupHeartbeatResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.StreamsGroupHeartbeatResponse.Status;
 
 /**
  * StreamsGroupHeartbeat, versions 0 and 1: joins, keeps up and leaves a streams group (KIP-1071). If the application
  * lacks internal topics, the broker creates them before it responds.
  */
-public final class StreamsGroupHeartbeatHandler implements ApiHandler<StreamsGroupHeartbeatRequestData> {
-    private final GroupCoordinator groups;
-    private final InternalTopicCreation topics;
-
-    public StreamsGroupHeartbeatHandler(GroupCoordinator groups, InternalTopicCreation topics) {
-        this.groups = groups;
-        this.topics = topics;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.STREAMS_GROUP_HEARTBEAT;
-    }
-
+public record StreamsGroupHeartbeatHandler(GroupCoordinator groups, InternalTopicCreation topics)
+        implements ApiHandler<StreamsGroupHeartbeatRequestData> {
     @Override
     public Class<StreamsGroupHeartbeatRequestData> requestType() {
         return StreamsGroupHeartbeatRequestData.class;

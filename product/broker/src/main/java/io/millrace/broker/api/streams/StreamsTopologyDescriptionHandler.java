@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateRequestData;
 import org.apache.kafka.common.message.StreamsGroupTopologyDescriptionUpdateResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -15,11 +14,6 @@ import org.apache.kafka.common.protocol.Errors;
  */
 public final class StreamsTopologyDescriptionHandler
         implements ApiHandler<StreamsGroupTopologyDescriptionUpdateRequestData> {
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.STREAMS_GROUP_TOPOLOGY_DESCRIPTION_UPDATE;
-    }
-
     @Override
     public Class<StreamsGroupTopologyDescriptionUpdateRequestData> requestType() {
         return StreamsGroupTopologyDescriptionUpdateRequestData.class;

@@ -15,7 +15,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.CreateDelegationTokenRequestData;
 import org.apache.kafka.common.message.CreateDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.ResourceType;
@@ -26,22 +25,11 @@ import org.jspecify.annotations.Nullable;
  * CreateDelegationToken, versions 1 to 3 (KIP-48, KIP-373): creates a token with which clients can log in as its owner.
  * Also deletes expired tokens. A token for another owner needs the operation CREATE_TOKENS on that user.
  */
-final class CreateDelegationTokenHandler implements ApiHandler<CreateDelegationTokenRequestData> {
+record CreateDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<CreateDelegationTokenRequestData> {
     /** Limits the size of a token, which every broker keeps in memory. Kafka has no such limit. */
     private static final int RENEWERS_MAX = 100;
 
     private static final int NAME_LENGTH_MAX = 1024;
-
-    private final TokenRequests tokens;
-
-    CreateDelegationTokenHandler(TokenRequests tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_DELEGATION_TOKEN;
-    }
 
     @Override
     public Class<CreateDelegationTokenRequestData> requestType() {

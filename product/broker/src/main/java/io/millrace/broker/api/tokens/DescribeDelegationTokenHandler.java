@@ -14,7 +14,6 @@ import org.apache.kafka.common.message.DescribeDelegationTokenRequestData.Descri
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData.DescribedDelegationToken;
 import org.apache.kafka.common.message.DescribeDelegationTokenResponseData.DescribedDelegationTokenRenewer;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -24,18 +23,7 @@ import org.jspecify.annotations.Nullable;
  * DescribeDelegationToken, versions 1 to 3 (KIP-48): lists the tokens that the client may use, with their secrets.
  * Those of others need the operation DESCRIBE on the token, or DESCRIBE_TOKENS on its owner.
  */
-final class DescribeDelegationTokenHandler implements ApiHandler<DescribeDelegationTokenRequestData> {
-    private final TokenRequests tokens;
-
-    DescribeDelegationTokenHandler(TokenRequests tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_DELEGATION_TOKEN;
-    }
-
+record DescribeDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<DescribeDelegationTokenRequestData> {
     @Override
     public Class<DescribeDelegationTokenRequestData> requestType() {
         return DescribeDelegationTokenRequestData.class;

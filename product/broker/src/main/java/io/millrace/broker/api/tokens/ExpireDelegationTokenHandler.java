@@ -13,25 +13,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ExpireDelegationTokenRequestData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * ExpireDelegationToken, versions 1 and 2 (KIP-48): changes the time at which a token expires, or deletes it at once.
  * Clients that have logged in with a deleted token are disconnected.
  */
-final class ExpireDelegationTokenHandler implements ApiHandler<ExpireDelegationTokenRequestData> {
-    private final TokenRequests tokens;
-
-    ExpireDelegationTokenHandler(TokenRequests tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.EXPIRE_DELEGATION_TOKEN;
-    }
-
+record ExpireDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<ExpireDelegationTokenRequestData> {
     @Override
     public Class<ExpireDelegationTokenRequestData> requestType() {
         return ExpireDelegationTokenRequestData.class;

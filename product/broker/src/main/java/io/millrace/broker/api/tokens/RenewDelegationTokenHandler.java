@@ -10,22 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.RenewDelegationTokenRequestData;
 import org.apache.kafka.common.message.RenewDelegationTokenResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** RenewDelegationToken, versions 1 and 2 (KIP-48): postpones the time at which a token expires. */
-final class RenewDelegationTokenHandler implements ApiHandler<RenewDelegationTokenRequestData> {
-    private final TokenRequests tokens;
-
-    RenewDelegationTokenHandler(TokenRequests tokens) {
-        this.tokens = tokens;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.RENEW_DELEGATION_TOKEN;
-    }
-
+record RenewDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<RenewDelegationTokenRequestData> {
     @Override
     public Class<RenewDelegationTokenRequestData> requestType() {
         return RenewDelegationTokenRequestData.class;

@@ -29,24 +29,13 @@ import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.Re
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignablePartitionResponse;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsResponseData.ReassignableTopicResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /** AlterPartitionReassignments, versions 0 and 1: starts, changes and cancels reassignments (KIP-455, 860). */
-public final class AlterPartitionReassignmentsHandler implements ApiHandler<AlterPartitionReassignmentsRequestData> {
-    private final MetadataLog metadata;
-
-    public AlterPartitionReassignmentsHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_PARTITION_REASSIGNMENTS;
-    }
-
+public record AlterPartitionReassignmentsHandler(MetadataLog metadata)
+        implements ApiHandler<AlterPartitionReassignmentsRequestData> {
     @Override
     public Class<AlterPartitionReassignmentsRequestData> requestType() {
         return AlterPartitionReassignmentsRequestData.class;
@@ -98,8 +87,7 @@ public final class AlterPartitionReassignmentsHandler implements ApiHandler<Alte
             return Optional.empty();
         }
         List<Integer> currentReplicas = image.topic(target.topic())
-                .filter(topic -> target.partition() >= 0
-                        && target.partition() < topic.partitions().size())
+                .filter(topic -> topic.hasPartition(target.partition()))
                 .map(topic -> topic.partitions().get(target.partition()).replicas())
                 .orElse(List.of());
         return replicas.stream()

@@ -24,26 +24,13 @@ import org.apache.kafka.common.message.CreatePartitionsRequestData;
 import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
 import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreatePartitionsResponseData.CreatePartitionsTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
 /** CreatePartitions, versions 0 to 3 (KIP-195, 599): adds partitions to topics. */
-public final class CreatePartitionsHandler implements ApiHandler<CreatePartitionsRequestData> {
+public record CreatePartitionsHandler(MetadataLog metadata, TopicDefaults defaults)
+        implements ApiHandler<CreatePartitionsRequestData> {
     private static final int FIRST_VERSION_WITH_QUOTA_ERROR = 3;
-
-    private final MetadataLog metadata;
-    private final TopicDefaults defaults;
-
-    public CreatePartitionsHandler(MetadataLog metadata, TopicDefaults defaults) {
-        this.metadata = metadata;
-        this.defaults = defaults;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_PARTITIONS;
-    }
 
     @Override
     public Class<CreatePartitionsRequestData> requestType() {

@@ -35,7 +35,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsResponseData;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicConfigs;
 import org.apache.kafka.common.message.CreateTopicsResponseData.CreatableTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 
@@ -43,29 +42,10 @@ import org.apache.kafka.common.requests.ApiError;
  * CreateTopics, versions 2 to 7 (KIP-4, 195, 361, 464, 525, 599). Each topic succeeds or fails independently. The
  * response is sent when all accepted topics are durable and can be used.
  */
-public final class CreateTopicsHandler implements ApiHandler<CreateTopicsRequestData> {
+public record CreateTopicsHandler(
+        MetadataLog metadata, TopicDefaults defaults, EffectiveConfig effective, ConfigChangePlanner configPlanner)
+        implements ApiHandler<CreateTopicsRequestData> {
     private static final int FIRST_VERSION_WITH_QUOTA_ERROR = 6;
-
-    private final MetadataLog metadata;
-    private final TopicDefaults defaults;
-    private final EffectiveConfig effective;
-    private final ConfigChangePlanner configPlanner;
-
-    public CreateTopicsHandler(
-            MetadataLog metadata,
-            TopicDefaults defaults,
-            EffectiveConfig effective,
-            ConfigChangePlanner configPlanner) {
-        this.metadata = metadata;
-        this.defaults = defaults;
-        this.effective = effective;
-        this.configPlanner = configPlanner;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.CREATE_TOPICS;
-    }
 
     @Override
     public Class<CreateTopicsRequestData> requestType() {

@@ -21,7 +21,6 @@ import org.apache.kafka.common.message.DeleteTopicsRequestData;
 import org.apache.kafka.common.message.DeleteTopicsRequestData.DeleteTopicState;
 import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.DeleteTopicsResponseData.DeletableTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
@@ -29,27 +28,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * DeleteTopics, versions 1 to 6: deletes topics by name, from version 6 on also by id (KIP-4, 516, 599). They can be
  * restored for a while; then their files are deleted in the background.
+ *
+ * @param enabled delete.topic.enable
  */
-public final class DeleteTopicsHandler implements ApiHandler<DeleteTopicsRequestData> {
+public record DeleteTopicsHandler(MetadataLog metadata, boolean enabled, DeletedTopicRetention retention)
+        implements ApiHandler<DeleteTopicsRequestData> {
     private static final short FIRST_VERSION_WITH_TOPIC_STATES = 6;
     private static final int FIRST_VERSION_WITH_QUOTA_ERROR = 5;
     private static final short FIRST_VERSION_WITH_DELETION_DISABLED = 3;
-
-    private final MetadataLog metadata;
-    private final boolean enabled;
-    private final DeletedTopicRetention retention;
-
-    /** @param enabled delete.topic.enable */
-    public DeleteTopicsHandler(MetadataLog metadata, boolean enabled, DeletedTopicRetention retention) {
-        this.retention = retention;
-        this.metadata = metadata;
-        this.enabled = enabled;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DELETE_TOPICS;
-    }
 
     @Override
     public Class<DeleteTopicsRequestData> requestType() {

@@ -24,31 +24,17 @@ import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.Cursor;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponsePartition;
 import org.apache.kafka.common.message.DescribeTopicPartitionsResponseData.DescribeTopicPartitionsResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * DescribeTopicPartitions, version 0 (KIP-966): returns topics in pages, ordered by name. A page contains at most the
  * requested number of partitions; its cursor is the first partition of the next page. As in Kafka, a partition without
  * a leader is not an error.
+ *
+ * @param partitionLimit max.request.partition.size.limit, the maximum number of partitions per page
  */
-public final class DescribeTopicPartitionsHandler implements ApiHandler<DescribeTopicPartitionsRequestData> {
-    private final MetadataLog metadata;
-    private final OfflineReplicas offlineReplicas;
-    private final int partitionLimit;
-
-    /** @param partitionLimit max.request.partition.size.limit, the maximum number of partitions per page */
-    public DescribeTopicPartitionsHandler(MetadataLog metadata, OfflineReplicas offlineReplicas, int partitionLimit) {
-        this.metadata = metadata;
-        this.offlineReplicas = offlineReplicas;
-        this.partitionLimit = partitionLimit;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_TOPIC_PARTITIONS;
-    }
-
+public record DescribeTopicPartitionsHandler(MetadataLog metadata, OfflineReplicas offlineReplicas, int partitionLimit)
+        implements ApiHandler<DescribeTopicPartitionsRequestData> {
     @Override
     public Class<DescribeTopicPartitionsRequestData> requestType() {
         return DescribeTopicPartitionsRequestData.class;

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.message.ElectLeadersRequestData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiError;
 import org.jspecify.annotations.Nullable;
@@ -28,20 +27,9 @@ import org.jspecify.annotations.Nullable;
  * ElectLeaders, versions 0 to 2 (KIP-183, 460): elects preferred leaders, or any replica as leader of partitions that
  * have none.
  */
-public final class ElectLeadersHandler implements ApiHandler<ElectLeadersRequestData> {
+public record ElectLeadersHandler(MetadataLog metadata) implements ApiHandler<ElectLeadersRequestData> {
     private static final byte PREFERRED = 0;
     private static final byte UNCLEAN = 1;
-
-    private final MetadataLog metadata;
-
-    public ElectLeadersHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ELECT_LEADERS;
-    }
 
     @Override
     public Class<ElectLeadersRequestData> requestType() {

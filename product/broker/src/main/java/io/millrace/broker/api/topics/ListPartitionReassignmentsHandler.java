@@ -15,24 +15,13 @@ import org.apache.kafka.common.message.ListPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingPartitionReassignment;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData.OngoingTopicReassignment;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * ListPartitionReassignments, version 0 (KIP-455). The response contains only partitions that exist and are being
  * reassigned.
  */
-public final class ListPartitionReassignmentsHandler implements ApiHandler<ListPartitionReassignmentsRequestData> {
-    private final MetadataLog metadata;
-
-    public ListPartitionReassignmentsHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_PARTITION_REASSIGNMENTS;
-    }
-
+public record ListPartitionReassignmentsHandler(MetadataLog metadata)
+        implements ApiHandler<ListPartitionReassignmentsRequestData> {
     @Override
     public Class<ListPartitionReassignmentsRequestData> requestType() {
         return ListPartitionReassignmentsRequestData.class;
@@ -56,10 +45,7 @@ public final class ListPartitionReassignmentsHandler implements ApiHandler<ListP
                                         topic,
                                         requested.partitionIndexes().stream()
                                                 .mapToInt(Integer::intValue)
-                                                .filter(index -> index >= 0
-                                                        && index
-                                                                < topic.partitions()
-                                                                        .size()))));
+                                                .filter(index -> topic.hasPartition(index)))));
         return new ListPartitionReassignmentsResponseData()
                 .setErrorMessage(null)
                 .setTopics(topics.filter(topic -> !topic.partitions().isEmpty()).toList());

@@ -29,7 +29,6 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -37,35 +36,20 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * <p>An unknown topic may be created automatically. The first response is still UNKNOWN_TOPIC_OR_PARTITION, and the
  * client retries.
+ *
+ * @param autoCreate auto.create.topics.enable
  */
-public final class MetadataHandler implements ApiHandler<MetadataRequestData> {
+public record MetadataHandler(
+        MetadataLog metadata,
+        OfflineReplicas offlineReplicas,
+        AutoTopics autoTopics,
+        Predicate<ClusterImage> autoCreate)
+        implements ApiHandler<MetadataRequestData> {
     /** In this version unreachable replicas are an error of the partition and missing from its lists. */
     private static final short VERSION_WITH_UNAVAILABLE_REPLICA_ERRORS = 0;
 
     private static final short FIRST_VERSION_WITH_LISTENER_ERROR = 6;
     private static final short FIRST_VERSION_WITH_TOPIC_IDS = 12;
-
-    private final MetadataLog metadata;
-    private final OfflineReplicas offlineReplicas;
-    private final AutoTopics autoTopics;
-    private final Predicate<ClusterImage> autoCreate;
-
-    /** @param autoCreate auto.create.topics.enable */
-    public MetadataHandler(
-            MetadataLog metadata,
-            OfflineReplicas offlineReplicas,
-            AutoTopics autoTopics,
-            Predicate<ClusterImage> autoCreate) {
-        this.metadata = metadata;
-        this.offlineReplicas = offlineReplicas;
-        this.autoTopics = autoTopics;
-        this.autoCreate = autoCreate;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.METADATA;
-    }
 
     @Override
     public Class<MetadataRequestData> requestType() {

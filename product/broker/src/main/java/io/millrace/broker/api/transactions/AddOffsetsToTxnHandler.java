@@ -11,28 +11,15 @@ import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.AddOffsetsToTxnRequestData;
 import org.apache.kafka.common.message.AddOffsetsToTxnResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * AddOffsetsToTxn, versions 0 to 4 (KIP-98): adds the partition with a group's offsets to a transaction. Clients of
  * transaction version 2 do not send this request.
  */
-final class AddOffsetsToTxnHandler implements ApiHandler<AddOffsetsToTxnRequestData> {
+record AddOffsetsToTxnHandler(GroupCoordinator groups, TransactionCoordinator transactions)
+        implements ApiHandler<AddOffsetsToTxnRequestData> {
     private static final short FIRST_VERSION_WITH_PRODUCER_FENCED = 2;
     private static final short TRANSACTION_VERSION_0 = 0;
-
-    private final GroupCoordinator groups;
-    private final TransactionCoordinator transactions;
-
-    AddOffsetsToTxnHandler(GroupCoordinator groups, TransactionCoordinator transactions) {
-        this.groups = groups;
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ADD_OFFSETS_TO_TXN;
-    }
 
     @Override
     public Class<AddOffsetsToTxnRequestData> requestType() {

@@ -23,31 +23,18 @@ import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartiti
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResultCollection;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
  * AddPartitionsToTxn, versions 0 to 5. Up to version 3 clients add the partitions that they are going to write to
  * (KIP-98). From version 4 on brokers add or verify the partitions of several transactions (KIP-890).
  */
-final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitionsToTxnRequestData> {
+record AddPartitionsToTxnHandler(MetadataLog metadata, TransactionCoordinator transactions)
+        implements ApiHandler<AddPartitionsToTxnRequestData> {
     private static final short FIRST_VERSION_FOR_BROKERS = 4;
     private static final short FIRST_VERSION_WITH_PRODUCER_FENCED = 2;
     private static final short TRANSACTION_VERSION_0 = 0;
     private static final short TRANSACTION_VERSION_2 = 2;
-
-    private final MetadataLog metadata;
-    private final TransactionCoordinator transactions;
-
-    AddPartitionsToTxnHandler(MetadataLog metadata, TransactionCoordinator transactions) {
-        this.metadata = metadata;
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ADD_PARTITIONS_TO_TXN;
-    }
 
     @Override
     public Class<AddPartitionsToTxnRequestData> requestType() {
@@ -125,9 +112,7 @@ final class AddPartitionsToTxnHandler implements ApiHandler<AddPartitionsToTxnRe
     }
 
     private static boolean exists(ClusterImage image, String topic, int index) {
-        return image.topic(topic)
-                .filter(found -> index >= 0 && index < found.partitions().size())
-                .isPresent();
+        return image.topic(topic).filter(found -> found.hasPartition(index)).isPresent();
     }
 
     private static SortedMap<String, List<Integer>> partitions(Iterable<AddPartitionsToTxnTopic> topics) {

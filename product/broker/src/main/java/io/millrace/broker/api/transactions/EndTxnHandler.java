@@ -6,27 +6,15 @@ import io.millrace.coordinator.transaction.TransactionCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.EndTxnRequestData;
 import org.apache.kafka.common.message.EndTxnResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * EndTxn, versions 0 to 5: commits or aborts a transaction (KIP-98). From version 5 on the producer gets a new epoch
  * (KIP-890).
  */
-final class EndTxnHandler implements ApiHandler<EndTxnRequestData> {
+record EndTxnHandler(TransactionCoordinator transactions) implements ApiHandler<EndTxnRequestData> {
     private static final short FIRST_VERSION_WITH_PRODUCER_FENCED = 2;
     private static final short FIRST_VERSION_WITH_NEW_EPOCH = 5;
     private static final short TRANSACTION_VERSION_2 = 2;
-
-    private final TransactionCoordinator transactions;
-
-    EndTxnHandler(TransactionCoordinator transactions) {
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.END_TXN;
-    }
 
     @Override
     public Class<EndTxnRequestData> requestType() {

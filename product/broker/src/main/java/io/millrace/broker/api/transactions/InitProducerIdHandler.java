@@ -7,7 +7,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.InitProducerIdResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -15,28 +14,17 @@ import org.apache.kafka.common.protocol.Errors;
  * transactional producer gets the id of its transactional id, with an epoch that fences its predecessors.
  *
  * <p>Gap: version 6, which Kafka does not enable yet (two-phase commit, KIP-939).
+ *
+ * @param transactions handles requests with a transactional id
  */
-final class InitProducerIdHandler implements ApiHandler<InitProducerIdRequestData> {
+record InitProducerIdHandler(
+        ProducerIds ids,
+        Function<InitProducerIdRequestData, CompletableFuture<InitProducerIdResponseData>> transactions)
+        implements ApiHandler<InitProducerIdRequestData> {
     private static final long NO_PRODUCER_ID = -1;
     private static final short NO_PRODUCER_EPOCH = -1;
     private static final short FIRST_EPOCH = 0;
     private static final short FIRST_VERSION_WITH_PRODUCER_FENCED = 4;
-
-    private final ProducerIds ids;
-    private final Function<InitProducerIdRequestData, CompletableFuture<InitProducerIdResponseData>> transactions;
-
-    /** @param transactions handles requests with a transactional id */
-    InitProducerIdHandler(
-            ProducerIds ids,
-            Function<InitProducerIdRequestData, CompletableFuture<InitProducerIdResponseData>> transactions) {
-        this.ids = ids;
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.INIT_PRODUCER_ID;
-    }
 
     @Override
     public Class<InitProducerIdRequestData> requestType() {

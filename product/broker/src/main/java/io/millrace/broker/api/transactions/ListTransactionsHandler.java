@@ -6,21 +6,9 @@ import io.millrace.coordinator.transaction.TransactionCoordinator;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 
 /** ListTransactions, versions 0 to 2: lists transactions that this broker coordinates (KIP-664, 994, 1152). */
-final class ListTransactionsHandler implements ApiHandler<ListTransactionsRequestData> {
-    private final TransactionCoordinator transactions;
-
-    ListTransactionsHandler(TransactionCoordinator transactions) {
-        this.transactions = transactions;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.LIST_TRANSACTIONS;
-    }
-
+record ListTransactionsHandler(TransactionCoordinator transactions) implements ApiHandler<ListTransactionsRequestData> {
     @Override
     public Class<ListTransactionsRequestData> requestType() {
         return ListTransactionsRequestData.class;

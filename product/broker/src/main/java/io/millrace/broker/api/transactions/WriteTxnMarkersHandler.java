@@ -20,7 +20,6 @@ import org.apache.kafka.common.message.WriteTxnMarkersResponseData;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerPartitionResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerResult;
 import org.apache.kafka.common.message.WriteTxnMarkersResponseData.WritableTxnMarkerTopicResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,20 +28,8 @@ import org.jspecify.annotations.Nullable;
  * leads. The response is sent when they are committed. Transaction coordinators send this request, and operators that
  * abort a hanging transaction (KIP-664).
  */
-public final class WriteTxnMarkersHandler implements ApiHandler<WriteTxnMarkersRequestData> {
-    private final Replicas replicas;
-    private final LocalMarkerWriter markers;
-
-    public WriteTxnMarkersHandler(Replicas replicas, LocalMarkerWriter markers) {
-        this.replicas = replicas;
-        this.markers = markers;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.WRITE_TXN_MARKERS;
-    }
-
+public record WriteTxnMarkersHandler(Replicas replicas, LocalMarkerWriter markers)
+        implements ApiHandler<WriteTxnMarkersRequestData> {
     @Override
     public Class<WriteTxnMarkersRequestData> requestType() {
         return WriteTxnMarkersRequestData.class;

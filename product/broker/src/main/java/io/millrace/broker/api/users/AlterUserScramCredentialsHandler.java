@@ -25,27 +25,16 @@ import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.Scra
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData.ScramCredentialUpsertion;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.AlterUserScramCredentialsResponseData.AlterUserScramCredentialsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiError;
 
 /**
  * AlterUserScramCredentials, version 0 (KIP-554): sets and deletes the passwords of users, each one independently. If a
  * request names a user twice, that user is not changed. Clients send salted hashes, never the password itself.
  */
-public final class AlterUserScramCredentialsHandler implements ApiHandler<AlterUserScramCredentialsRequestData> {
+public record AlterUserScramCredentialsHandler(ChangeSubmitter submitter)
+        implements ApiHandler<AlterUserScramCredentialsRequestData> {
     /** Limits the length of user names and salts. Kafka has no such limit. */
     private static final int LENGTH_MAX = 1024;
-
-    private final ChangeSubmitter submitter;
-
-    public AlterUserScramCredentialsHandler(ChangeSubmitter submitter) {
-        this.submitter = submitter;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.ALTER_USER_SCRAM_CREDENTIALS;
-    }
 
     @Override
     public Class<AlterUserScramCredentialsRequestData> requestType() {

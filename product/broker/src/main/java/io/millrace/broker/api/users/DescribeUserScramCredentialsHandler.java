@@ -15,7 +15,6 @@ import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData.U
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.CredentialInfo;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsResponseData.DescribeUserScramCredentialsResult;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -23,18 +22,8 @@ import org.jspecify.annotations.Nullable;
  * DescribeUserScramCredentials, version 0 (KIP-554): lists users with their mechanisms and iterations, but no password
  * data.
  */
-public final class DescribeUserScramCredentialsHandler implements ApiHandler<DescribeUserScramCredentialsRequestData> {
-    private final MetadataLog metadata;
-
-    public DescribeUserScramCredentialsHandler(MetadataLog metadata) {
-        this.metadata = metadata;
-    }
-
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.DESCRIBE_USER_SCRAM_CREDENTIALS;
-    }
-
+public record DescribeUserScramCredentialsHandler(MetadataLog metadata)
+        implements ApiHandler<DescribeUserScramCredentialsRequestData> {
     @Override
     public Class<DescribeUserScramCredentialsRequestData> requestType() {
         return DescribeUserScramCredentialsRequestData.class;

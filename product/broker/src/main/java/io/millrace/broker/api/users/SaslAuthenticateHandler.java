@@ -7,7 +7,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.SaslAuthenticateRequestData;
 import org.apache.kafka.common.message.SaslAuthenticateResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -16,11 +15,6 @@ import org.jspecify.annotations.Nullable;
  * has succeeded or failed.
  */
 public final class SaslAuthenticateHandler implements ApiHandler<SaslAuthenticateRequestData> {
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SASL_AUTHENTICATE;
-    }
-
     @Override
     public Class<SaslAuthenticateRequestData> requestType() {
         return SaslAuthenticateRequestData.class;

@@ -7,16 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.SaslHandshakeRequestData;
 import org.apache.kafka.common.message.SaslHandshakeResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 
 /** SaslHandshake, versions 0 and 1 (KIP-43): selects the SASL mechanism. On listeners without SASL it is an error. */
 public final class SaslHandshakeHandler implements ApiHandler<SaslHandshakeRequestData> {
-    @Override
-    public ApiKeys key() {
-        return ApiKeys.SASL_HANDSHAKE;
-    }
-
     @Override
     public Class<SaslHandshakeRequestData> requestType() {
         return SaslHandshakeRequestData.class;

@@ -64,7 +64,7 @@ final class StartCommand {
             var _ = broker.broken().thenAccept(reason -> stopped.complete(Optional.of(reason)));
             notifySupervisor(options);
             stopped.get().ifPresent(reason -> {
-                throw new CliException(ExitCode.FAILED, "The broker has stopped: " + reason + '.');
+                throw CliException.failed("The broker has stopped: " + reason + '.');
             });
         }
     }
@@ -99,7 +99,7 @@ final class StartCommand {
                     .thenAccept(registry -> registry.ifPresent(url -> print("Schema registry: " + url)));
             return broker;
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, "The broker cannot start: " + describe(e) + '.', e);
+            throw CliException.failed("The broker cannot start: " + describe(e) + '.', e);
         }
     }
 
@@ -128,7 +128,7 @@ final class StartCommand {
                     ? ContainerConfig.of(file, System.getenv(), options.settings())
                     : BrokerConfig.of(file, System.getenv(), options.settings());
         } catch (InvalidConfigurationException e) {
-            throw new CliException(ExitCode.USAGE, String.valueOf(e.getMessage()), e);
+            throw CliException.usage(String.valueOf(e.getMessage()), e);
         }
     }
 

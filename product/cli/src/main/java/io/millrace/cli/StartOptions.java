@@ -1,7 +1,6 @@
 package io.millrace.cli;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.server.logging.ConsoleLogging;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -157,6 +156,6 @@ record StartOptions(
     }
 
     private static CliException usageError(String message) {
-        return new CliException(ExitCode.USAGE, message + ". See 'millrace start --help'.");
+        return CliException.usage(message + ". See 'millrace start --help'.");
     }
 }

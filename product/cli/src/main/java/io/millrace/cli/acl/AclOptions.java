@@ -1,7 +1,6 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.security.acl.SubjectAcls;
 import java.util.ArrayList;
 import java.util.List;
@@ -90,11 +89,10 @@ final class AclOptions {
     @Nullable
     String principalOrNull() {
         if (user != null && principal != null) {
-            throw new CliException(ExitCode.USAGE, "Give either --user or --principal.");
+            throw CliException.usage("Give either --user or --principal.");
         }
         if (principal != null && principal.indexOf(':') <= 0) {
-            throw new CliException(
-                    ExitCode.USAGE, "'" + principal + "' is not a principal: write TYPE:NAME, such as User:ann.");
+            throw CliException.usage("'" + principal + "' is not a principal: write TYPE:NAME, such as User:ann.");
         }
         return user == null ? principal : "User:" + user;
     }
@@ -102,7 +100,7 @@ final class AclOptions {
     String requirePrincipal() {
         String given = principalOrNull();
         if (given == null) {
-            throw new CliException(ExitCode.USAGE, "Whose access? Give --user NAME.");
+            throw CliException.usage("Whose access? Give --user NAME.");
         }
         return given;
     }
@@ -122,8 +120,7 @@ final class AclOptions {
     List<ResourcePattern> requireResources() {
         List<ResourcePattern> resources = resources();
         if (resources.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "Access to what? Give --topic, --group, --transactional-id, --subject or --cluster.");
         }
         return resources;
@@ -155,7 +152,7 @@ final class AclOptions {
     List<AclOperation> requireOperations() {
         List<AclOperation> operations = operations();
         if (operations.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "Which operations? Give for example --read or --write.");
+            throw CliException.usage("Which operations? Give for example --read or --write.");
         }
         return operations;
     }

@@ -26,8 +26,7 @@ final class AclRemoveCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         if (options.principalOrNull() == null && options.resources().isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE, "Which ACLs? Give at least a user or a resource, such as --user ann.");
+            throw CliException.usage("Which ACLs? Give at least a user or a resource, such as --user ann.");
         }
         Collection<AclBinding> removed =
                 await(admin.deleteAcls(AclFilters.of(options)).all());

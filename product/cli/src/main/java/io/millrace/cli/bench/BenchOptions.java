@@ -1,7 +1,6 @@
 package io.millrace.cli.bench;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -66,8 +65,7 @@ final class BenchOptions {
 
     static void require(String option, long value, long min, long max) {
         if (value < min || value > max) {
-            throw new CliException(
-                    ExitCode.USAGE, option + " must be from " + min + " to " + max + ", not " + value + '.');
+            throw CliException.usage(option + " must be from " + min + " to " + max + ", not " + value + '.');
         }
     }
 }

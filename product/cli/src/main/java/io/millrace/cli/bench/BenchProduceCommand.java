@@ -1,7 +1,6 @@
 package io.millrace.cli.bench;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -98,7 +97,7 @@ final class BenchProduceCommand extends Measurement {
         }
         Exception first = failure.get();
         if (first != null) {
-            throw new CliException(ExitCode.FAILED, "The broker rejected a record: " + first.getMessage(), first);
+            throw CliException.failed("The broker rejected a record: " + first.getMessage(), first);
         }
         print(meter.summary(), "Produced", "Acknowledged after");
     }

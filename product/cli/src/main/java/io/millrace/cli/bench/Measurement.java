@@ -103,8 +103,7 @@ abstract class Measurement extends AdminCommand {
     /** @param latencyOf what the latency is that of, as the start of a line */
     final void print(LoadSummary summary, String verb, String latencyOf) {
         if (summary.records() == 0) {
-            throw new CliException(
-                    ExitCode.FAILED, "No record was " + verb.toLowerCase(Locale.ROOT) + " in the measured time.");
+            throw CliException.failed("No record was " + verb.toLowerCase(Locale.ROOT) + " in the measured time.");
         }
         if (json) {
             printJson(JsonText.object(

@@ -2,7 +2,6 @@ package io.millrace.cli.cluster;
 
 import io.millrace.broker.admin.CancelMovesOperation;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.metadata.balance.BrokerDrain;
 import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaMove;
@@ -95,16 +94,14 @@ final class ClusterDrainCommand extends ReassignmentCommand {
             executeMoves(admin, broker, moves);
             new ReassignmentRun(admin).awaitEnd((_, other) -> other.replicas().contains(broker));
         }
-        throw new CliException(
-                ExitCode.FAILED,
+        throw CliException.failed(
                 "Broker " + broker + " still has replicas, because other brokers stopped or somebody else moves"
                         + " partitions to it. Run this again later.");
     }
 
     private void requireTarget(ClusterLayout layout) {
         if (layout.brokers().stream().noneMatch(other -> other.acceptsReplicas() && other.brokerId() != broker)) {
-            throw new CliException(
-                    ExitCode.FAILED,
+            throw CliException.failed(
                     "No other broker can take the replicas of broker " + broker + ". Add a broker first.");
         }
     }
@@ -158,10 +155,8 @@ final class ClusterDrainCommand extends ReassignmentCommand {
 
     private void finish(List<String> problems) {
         if (!problems.isEmpty()) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "Broker " + broker + " still has replicas. " + String.join(" ", problems)
-                            + (dryRun ? "" : " The broker gets no new replicas until you run this with --cancel."));
+            throw CliException.failed("Broker " + broker + " still has replicas. " + String.join(" ", problems)
+                    + (dryRun ? "" : " The broker gets no new replicas until you run this with --cancel."));
         }
         printResult(
                 "Broker " + broker + " has no replicas. You can stop it, and then run 'millrace cluster remove "

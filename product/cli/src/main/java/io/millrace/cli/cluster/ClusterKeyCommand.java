@@ -36,7 +36,7 @@ final class ClusterKeyCommand extends DataDirectoryCommand {
         try {
             created = createIfMissing(metaDirectory);
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, "Cannot create the cluster key: " + e.getMessage() + '.', e);
+            throw CliException.failed("Cannot create the cluster key: " + e.getMessage() + '.', e);
         }
         Path file = ClusterKeyFile.of(metaDirectory);
         printResult(text(file, created), "file", file.toString(), "made", created);

@@ -3,7 +3,6 @@ package io.millrace.cli.cluster;
 import io.millrace.broker.admin.MaintenanceOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -77,8 +76,7 @@ final class ClusterMaintenanceCommand extends AdminCommand {
             if (operations(admin)
                     .find(MaintenanceOperation.TYPE, new MaintenanceOperation.Request(broker, !end))
                     .isEmpty()) {
-                throw new CliException(
-                        ExitCode.FAILED,
+                throw CliException.failed(
                         "The broker that answered does not support maintenance: it is Apache Kafka, or an older Millrace. Upgrade all brokers, and run 'millrace cluster upgrade'.");
             }
         } catch (BrokerIdNotRegisteredException _) {

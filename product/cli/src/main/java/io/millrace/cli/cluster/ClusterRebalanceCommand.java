@@ -2,7 +2,6 @@ package io.millrace.cli.cluster;
 
 import io.millrace.broker.admin.CancelMovesOperation;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.repair.MovePlan;
@@ -68,8 +67,7 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
         }
         if (execute && !(moves.isEmpty() && layout.reassignments().isEmpty())) {
             if (!executeMoves(admin, MovePlan.REBALANCE, moves)) {
-                throw new CliException(
-                        ExitCode.FAILED,
+                throw CliException.failed(
                         "Some partitions were not moved. Run this again when 'millrace cluster status' shows all"
                                 + " brokers as running.");
             }

@@ -68,8 +68,7 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
             }
             return ExitCode.DONE;
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
+            throw CliException.failed(
                     "Cannot recover this broker: " + e.getMessage()
                             + ". --data must be the data directory of a stopped broker.",
                     e);

@@ -3,7 +3,6 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -33,14 +32,12 @@ final class ClusterRemoveCommand extends AdminCommand {
                 .findFirst()
                 .orElseThrow(() -> ClusterLayout.brokerNotFound(id));
         if (!broker.replicas().isEmpty()) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "Broker " + id + " has replicas of " + PartitionNames.summary(broker.replicas())
-                            + ". Move them with 'millrace cluster drain " + id
-                            + "', stop the broker, and remove it then.");
+            throw CliException.failed("Broker " + id + " has replicas of " + PartitionNames.summary(broker.replicas())
+                    + ". Move them with 'millrace cluster drain " + id
+                    + "', stop the broker, and remove it then.");
         }
         if (!broker.node().isFenced()) {
-            throw new CliException(ExitCode.FAILED, "Broker " + id + " is running. Stop it first.");
+            throw CliException.failed("Broker " + id + " is running. Stop it first.");
         }
     }
 }

@@ -58,7 +58,7 @@ final class ClusterSafeToStopCommand extends ResultCommand {
     @Override
     public Integer call() {
         if (maxWaitSeconds != null && maxWaitSeconds < 0) {
-            throw new CliException(ExitCode.USAGE, "--max-wait must be at least 0, not " + maxWaitSeconds + '.');
+            throw CliException.usage("--max-wait must be at least 0, not " + maxWaitSeconds + '.');
         }
         List<StopObstacle> obstacles;
         try (Admin admin = client.admin()) {

@@ -8,7 +8,6 @@ import io.millrace.broker.activity.VerifyOperation.Target;
 import io.millrace.broker.activity.VerifyRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.protocol.operation.RecordJson;
@@ -21,7 +20,6 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -80,17 +78,13 @@ final class ClusterVerifyCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         if (throttleMib < 1 || waitSeconds < 0) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     throttleMib < 1
                             ? "--throttle must be at least 1, but it is " + throttleMib + '.'
                             : "--wait must be at least 0, but it is " + waitSeconds + '.');
         }
         if (!topic.isEmpty()) {
-            await(
-                    admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
-                    UnknownTopicOrPartitionException.class,
-                    CliException.topicNotFound(topic));
+            describeTopic(admin, topic);
         }
         VerifyProgress progress = check(admin, Target.LOGS);
         ActivityReport<DamageRow> damage = awaitRepairs(admin);
@@ -108,7 +102,7 @@ final class ClusterVerifyCommand extends AdminCommand {
                 .sorted()
                 .toList();
         if (!damage.rows().isEmpty() || !unchecked.isEmpty() || store.lost() > 0) {
-            throw new CliException(ExitCode.FAILED, failure(damage, store.lost(), unchecked));
+            throw CliException.failed(failure(damage, store.lost(), unchecked));
         }
         if (!json) {
             String intact = skipsDownloads && !store.brokers().isEmpty()
@@ -153,8 +147,7 @@ final class ClusterVerifyCommand extends AdminCommand {
     }
 
     private static CliException unsupported() {
-        return new CliException(
-                ExitCode.FAILED,
+        return CliException.failed(
                 "The broker cannot check its logs on request: it is Apache Kafka, or an older Millrace. 'millrace log verify' checks the files on its machine.");
     }
 
@@ -169,7 +162,7 @@ final class ClusterVerifyCommand extends AdminCommand {
             Thread.sleep(pollMs);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new CliException(ExitCode.FAILED, "The check was interrupted.", e);
+            throw CliException.failed("The check was interrupted.", e);
         }
         pollMs = Math.min(POLL_MS_MAX, 2 * pollMs);
     }

@@ -5,7 +5,6 @@ import io.millrace.broker.admin.DescribeMovesOperation.Plans;
 import io.millrace.broker.admin.MoveOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
@@ -56,11 +55,10 @@ abstract class ReassignmentCommand extends AdminCommand {
 
     void requireValidOptions() {
         if (atOnce < 1) {
-            throw new CliException(ExitCode.USAGE, "--at-once must be at least 1, not " + atOnce + '.');
+            throw CliException.usage("--at-once must be at least 1, not " + atOnce + '.');
         }
         if (throttleMib != null && throttleMib < 1) {
-            throw new CliException(
-                    ExitCode.USAGE, "--throttle must be at least 1 MiB per second, not " + throttleMib + '.');
+            throw CliException.usage("--throttle must be at least 1 MiB per second, not " + throttleMib + '.');
         }
     }
 
@@ -119,7 +117,7 @@ abstract class ReassignmentCommand extends AdminCommand {
     private boolean report(Progress result) {
         printProgress(result);
         if (result.state() == State.CANCELLED) {
-            throw new CliException(ExitCode.FAILED, "Somebody has cancelled the moves. Run this again to continue.");
+            throw CliException.failed("Somebody has cancelled the moves. Run this again to continue.");
         }
         if (result.remaining() > 0) {
             printProgress("Gave up " + result.remaining()

@@ -6,7 +6,6 @@ import io.millrace.broker.activity.VerifyOperation.Target;
 import io.millrace.broker.activity.VerifyRow;
 import io.millrace.broker.tiering.StoreRow;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
@@ -46,8 +45,7 @@ record StoreVerification(List<VerifyRow> brokers, ActivityReport<ObjectLoss> los
     private static ActivityReport<ObjectLoss> losses(Admin admin, String topic) {
         return ActivityClient.find(admin, Subject.LOST_OBJECTS, topic, ObjectLoss.class)
                 .orElseThrow(
-                        () -> new CliException(
-                                ExitCode.FAILED,
+                        () -> CliException.failed(
                                 "The object store was not checked, because the broker runs an older Millrace. Run this again after its upgrade."));
     }
 

@@ -5,10 +5,13 @@ import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.security.acl.Principals;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -62,5 +65,16 @@ public abstract class AdminCommand extends ResultCommand {
             }
             throw e;
         }
+    }
+
+    /** Waits for the response to a request about one topic, and tells the user if the topic does not exist. */
+    public static <T> T awaitTopic(String topic, @Nullable KafkaFuture<T> future) {
+        return await(future, UnknownTopicOrPartitionException.class, CliException.topicNotFound(topic));
+    }
+
+    /** Fails if the topic does not exist. */
+    public static TopicDescription describeTopic(Admin admin, String topic) {
+        return awaitTopic(
+                topic, admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
     }
 }

@@ -48,8 +48,7 @@ public record BootstrapServers(String addresses) {
             return ClientUtils.parseAndValidateAddresses(
                     List.of(addresses.split("\\s*,\\s*")), ClientDnsLookup.USE_ALL_DNS_IPS);
         } catch (ConfigException e) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "Invalid broker address '" + addresses + "': " + e.getMessage()
                             + ". Use HOST:PORT, or several separated by commas.",
                     e);

@@ -19,6 +19,24 @@ public final class CliException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
+    /** The options or the configuration are invalid. */
+    public static CliException usage(String message) {
+        return new CliException(ExitCode.USAGE, message);
+    }
+
+    public static CliException usage(String message, Throwable cause) {
+        return new CliException(ExitCode.USAGE, message, cause);
+    }
+
+    /** The operation has failed or was rejected. */
+    public static CliException failed(String message) {
+        return new CliException(ExitCode.FAILED, message);
+    }
+
+    public static CliException failed(String message, Throwable cause) {
+        return new CliException(ExitCode.FAILED, message, cause);
+    }
+
     public static CliException topicNotFound(String topic) {
         return new CliException(
                 ExitCode.NOT_FOUND,

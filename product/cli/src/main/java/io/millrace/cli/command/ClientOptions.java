@@ -125,8 +125,7 @@ public final class ClientOptions {
     /** @throws CliException if {@code --timeout} is out of range */
     public int timeoutMs() {
         if (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "--timeout must be from 1 to " + MAX_TIMEOUT_SECONDS + " seconds, not " + timeoutSeconds + '.');
         }
         return timeoutSeconds * 1000;

@@ -98,8 +98,7 @@ public record Contexts(Path directory) {
 
     public Path file(String name) {
         if (!isValid(name)) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "Invalid context name '" + name + "'. Use up to 64 letters, digits, '.', '_' and '-'.");
         }
         return directory.resolve(name + SUFFIX);
@@ -132,8 +131,7 @@ public record Contexts(Path directory) {
     }
 
     private CliException failure(IOException cause) {
-        return new CliException(
-                ExitCode.FAILED,
+        return CliException.failed(
                 "Cannot use the contexts in " + directory + ": " + cause
                         + ". Check its permissions, or set XDG_CONFIG_HOME.",
                 cause);

@@ -24,25 +24,21 @@ public final class PropertiesFile {
         try {
             properties.load(new StringReader(TextInput.read(file)));
         } catch (NoSuchFileException e) {
-            throw new CliException(ExitCode.USAGE, option + ": file " + file + " does not exist.", e);
+            throw CliException.usage(option + ": file " + file + " does not exist.", e);
         } catch (IOException | IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, option + ": cannot read " + file + ": " + e.getMessage() + '.', e);
+            throw CliException.usage(option + ": cannot read " + file + ": " + e.getMessage() + '.', e);
         }
         Map<String, String> settings = new HashMap<>();
         for (String key : properties.stringPropertyNames()) {
             String value = properties.getProperty(key);
             if (TextInput.isGarbled(key) || TextInput.isGarbled(value)) {
-                throw new CliException(
-                        ExitCode.USAGE,
-                        option + ": " + file + " is not in UTF-8 at the key " + printable(key)
-                                + ". Save the file as UTF-8, or write the character as \\uXXXX.");
+                throw CliException.usage(option + ": " + file + " is not in UTF-8 at the key " + printable(key)
+                        + ". Save the file as UTF-8, or write the character as \\uXXXX.");
             }
             if (value.contains("-----BEGIN ") && !value.contains("-----END ")) {
                 // Its further lines have become keys, which errors and warnings would show.
-                throw new CliException(
-                        ExitCode.USAGE,
-                        option + ": the PEM text of " + key + " in " + file
-                                + " ends too early. End each of its lines but the last with a backslash.");
+                throw CliException.usage(option + ": the PEM text of " + key + " in " + file
+                        + " ends too early. End each of its lines but the last with a backslash.");
             }
             settings.put(key, value);
         }

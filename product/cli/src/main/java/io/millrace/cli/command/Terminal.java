@@ -29,13 +29,11 @@ public final class Terminal {
         try {
             answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "Cannot read the answer: " + e.getMessage() + ". --yes deletes without asking.",
-                    e);
+            throw CliException.failed(
+                    "Cannot read the answer: " + e.getMessage() + ". --yes deletes without asking.", e);
         }
         if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-            throw new CliException(ExitCode.FAILED, "Nothing was deleted.");
+            throw CliException.failed("Nothing was deleted.");
         }
     }
 

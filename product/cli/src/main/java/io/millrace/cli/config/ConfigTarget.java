@@ -2,7 +2,6 @@ package io.millrace.cli.config;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -12,7 +11,6 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -36,7 +34,7 @@ final class ConfigTarget {
     /** Returns what to change. Without options, that is the configuration of all brokers. */
     ConfigResource resource() {
         if (Stream.of(topic, group, broker).filter(Objects::nonNull).count() > 1) {
-            throw new CliException(ExitCode.USAGE, "Use only one of --topic, --group and --broker.");
+            throw CliException.usage("Use only one of --topic, --group and --broker.");
         }
         if (topic != null) {
             return new ConfigResource(ConfigResource.Type.TOPIC, topic);
@@ -57,10 +55,9 @@ final class ConfigTarget {
                     .orElseThrow();
             resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id));
         }
-        Config config = AdminCommand.await(
-                admin.describeConfigs(List.of(resource)).values().get(resource),
-                UnknownTopicOrPartitionException.class,
-                CliException.topicNotFound(resource.name()));
+        Config config = AdminCommand.awaitTopic(
+                resource.name(),
+                admin.describeConfigs(List.of(resource)).values().get(resource));
         return config.entries().stream()
                 .sorted(Comparator.comparing(ConfigEntry::name))
                 .toList();

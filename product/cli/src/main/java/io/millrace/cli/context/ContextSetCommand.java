@@ -80,10 +80,8 @@ final class ContextSetCommand extends ResultCommand {
         }
         String address = settings.getOrDefault(BOOTSTRAP, "");
         if (!Stream.of(address.split(",", -1)).allMatch(each -> each.strip().matches("\\S+:\\d{1,5}"))) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "A context needs the address of a broker, but it has '" + address
-                            + "'. Add --bootstrap HOST:PORT.");
+            throw CliException.usage("A context needs the address of a broker, but it has '" + address
+                    + "'. Add --bootstrap HOST:PORT.");
         }
         // The context is used from other working directories.
         settings.replaceAll((key, value) -> key.endsWith("store.location") && !value.isBlank()

@@ -32,7 +32,7 @@ final class ContextUseCommand extends ResultCommand {
     @Override
     public Integer call() {
         if (none == (name != null)) {
-            throw new CliException(ExitCode.USAGE, "Give either the name of a context or --none.");
+            throw CliException.usage("Give either the name of a context or --none.");
         }
         if (name == null) {
             Contexts.ofUser().useNone();

@@ -82,10 +82,10 @@ public final class DoctorCommand extends ResultCommand {
     public Integer call() {
         long modes = Stream.of(broker, group, data).filter(Objects::nonNull).count() + (production ? 1 : 0);
         if (modes > 1) {
-            throw new CliException(ExitCode.USAGE, "Use only one of --broker, --group, --data and --production.");
+            throw CliException.usage("Use only one of --broker, --group, --data and --production.");
         }
         if (observeSeconds != null && observeSeconds < 1) {
-            throw new CliException(ExitCode.USAGE, "--observe must be at least 1, but it is " + observeSeconds + '.');
+            throw CliException.usage("--observe must be at least 1, but it is " + observeSeconds + '.');
         }
         var diagnosis = new Diagnosis(
                 this::show,

@@ -2,7 +2,6 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -27,7 +26,7 @@ final class GroupDeleteCommand extends AdminCommand {
                     GroupIdNotFoundException.class,
                     CliException.groupNotFound(group));
         } catch (GroupNotEmptyException e) {
-            throw new CliException(ExitCode.FAILED, "Group '" + group + "' has members. Stop its consumers first.", e);
+            throw CliException.failed("Group '" + group + "' has members. Stop its consumers first.", e);
         }
         printResult("Deleted group " + group + ".", "group", group, "deleted", true);
     }

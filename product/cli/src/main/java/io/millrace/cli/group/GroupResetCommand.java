@@ -29,7 +29,6 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.UnknownMemberIdException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -88,8 +87,7 @@ final class GroupResetCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         if (from.isEmpty() == (file == null) || (file != null && !topics.isEmpty())) {
-            throw new CliException(
-                    ExitCode.USAGE, "Use either --from START, with or without --topic, or --from-file FILE.");
+            throw CliException.usage("Use either --from START, with or without --topic, or --from-file FILE.");
         }
         boolean isShareGroup = isShareGroup(admin);
         Map<TopicPartition, Long> offsets =
@@ -158,8 +156,7 @@ final class GroupResetCommand extends AdminCommand {
         var described = admin.describeTopics(topics).topicNameValues();
         return topics.stream()
                 .distinct()
-                .map(name -> await(
-                        described.get(name), UnknownTopicOrPartitionException.class, CliException.topicNotFound(name)))
+                .map(name -> awaitTopic(name, described.get(name)))
                 .flatMap(topic -> IntStream.range(0, topic.partitions().size())
                         .mapToObj(index -> new TopicPartition(topic.name(), index)))
                 .toList();
@@ -175,7 +172,7 @@ final class GroupResetCommand extends AdminCommand {
                 await(admin.alterConsumerGroupOffsets(group, committed).all());
             }
         } catch (GroupNotEmptyException | UnknownMemberIdException e) {
-            throw new CliException(ExitCode.FAILED, "Group '" + group + "' has members. Stop its consumers first.", e);
+            throw CliException.failed("Group '" + group + "' has members. Stop its consumers first.", e);
         }
     }
 

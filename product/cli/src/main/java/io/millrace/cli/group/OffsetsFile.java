@@ -1,7 +1,6 @@
 package io.millrace.cli.group;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.config.TextInput;
 import java.io.IOException;
@@ -21,8 +20,7 @@ final class OffsetsFile {
         try {
             lines = TextInput.read(file).lines().toList();
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.USAGE, "--from-file: cannot read " + file + ". Check its name and permissions.", e);
+            throw CliException.usage("--from-file: cannot read " + file + ". Check its name and permissions.", e);
         }
         Map<TopicPartition, Long> offsets = new HashMap<>();
         for (int index = 0; index < lines.size(); index++) {
@@ -36,19 +34,17 @@ final class OffsetsFile {
             }
             String place = "Line " + (index + 1) + " of " + file;
             if (!line.matches("[\\w.-]+,\\d{1,9},\\d{1,18}")) {
-                throw new CliException(
-                        ExitCode.USAGE,
-                        place + " is '" + Table.printable(lines.get(index))
-                                + "'. Write TOPIC,PARTITION,OFFSET, such as orders,0,42.");
+                throw CliException.usage(place + " is '" + Table.printable(lines.get(index))
+                        + "'. Write TOPIC,PARTITION,OFFSET, such as orders,0,42.");
             }
             String[] fields = line.split(",", -1);
             var partition = new TopicPartition(fields[0], Integer.parseInt(fields[1]));
             if (offsets.put(partition, Long.parseLong(fields[2])) != null) {
-                throw new CliException(ExitCode.USAGE, place + " repeats " + partition + ". Keep one of its lines.");
+                throw CliException.usage(place + " repeats " + partition + ". Keep one of its lines.");
             }
         }
         if (offsets.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, file + " has no offsets. Write lines such as orders,0,42.");
+            throw CliException.usage(file + " has no offsets. Write lines such as orders,0,42.");
         }
         return offsets;
     }

@@ -36,15 +36,12 @@ abstract class LogFileCommand extends ResultCommand {
                             + " (--data or log.dirs).",
                     e);
         } catch (NotALogException e) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    e.getMessage() + ". Use the broker's data directory, or a directory in its 'topics'.",
-                    e);
+            throw CliException.usage(
+                    e.getMessage() + ". Use the broker's data directory, or a directory in its 'topics'.", e);
         } catch (AccessDeniedException e) {
-            throw new CliException(
-                    ExitCode.FAILED, "Permission denied for '" + e.getFile() + "'. Run this as the broker's user.", e);
+            throw CliException.failed("Permission denied for '" + e.getFile() + "'. Run this as the broker's user.", e);
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, "Cannot read the log files: " + e.getMessage() + '.', e);
+            throw CliException.failed("Cannot read the log files: " + e.getMessage() + '.', e);
         }
     }
 }

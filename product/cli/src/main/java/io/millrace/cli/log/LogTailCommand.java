@@ -41,12 +41,11 @@ final class LogTailCommand extends LogFileCommand {
     @Override
     int run(LogInspection inspection) throws IOException {
         if (count < 0) {
-            throw new CliException(ExitCode.USAGE, "--count must not be negative, but it is " + count + '.');
+            throw CliException.usage("--count must not be negative, but it is " + count + '.');
         }
         LogFollower log = inspection
                 .follower(records, this::show)
-                .orElseThrow(() -> new CliException(
-                        ExitCode.USAGE,
+                .orElseThrow(() -> CliException.usage(
                         "'" + path + "' is not one partition. Use a directory such as data/topics/orders-0."));
         log.skipAllBut(count);
         log.reportNew();

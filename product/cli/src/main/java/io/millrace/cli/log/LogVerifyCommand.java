@@ -33,8 +33,7 @@ final class LogVerifyCommand extends LogFileCommand {
     @Override
     int run(LogInspection inspection) throws IOException {
         if (inspection.isFile()) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "'" + path + "' is a file, and files are checked against each other. Use its directory.");
         }
         Extent extent = inspection.verify(

@@ -1,7 +1,6 @@
 package io.millrace.cli.migration;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.restore.StoreOptions;
 import java.util.Objects;
 import java.util.Optional;
@@ -67,8 +66,7 @@ final class BucketOptions {
         try {
             return Optional.ofNullable(cluster).map(Uuid::fromString);
         } catch (IllegalArgumentException e) {
-            throw new CliException(
-                    ExitCode.USAGE, "--cluster " + cluster + " is no cluster id. --list shows the ids.", e);
+            throw CliException.usage("--cluster " + cluster + " is no cluster id. --list shows the ids.", e);
         }
     }
 }

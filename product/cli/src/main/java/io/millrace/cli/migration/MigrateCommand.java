@@ -95,14 +95,14 @@ public final class MigrateCommand extends TransferCommand {
     @Override
     public Integer call() {
         if (options.verifyAll && !once) {
-            throw new CliException(ExitCode.USAGE, "--verify compares the records when the copy ends: add --once.");
+            throw CliException.usage("--verify compares the records when the copy ends: add --once.");
         }
         if (fromRegistry == null) {
             return migrate(
                     source -> options.schemas.excluded ? Optional.empty() : Optional.of(new ClusterSchemas(source)));
         }
         if (options.schemas.excluded) {
-            throw new CliException(ExitCode.USAGE, "--from-registry copies schemas: omit it, or --no-schemas.");
+            throw CliException.usage("--from-registry copies schemas: omit it, or --no-schemas.");
         }
         try (var transport = registryTransport(fromRegistry);
                 var schemas = new ExternalSchemas(transport, HttpRegistryTransport.withoutLogin(fromRegistry))) {
@@ -112,15 +112,14 @@ public final class MigrateCommand extends TransferCommand {
 
     private HttpRegistryTransport registryTransport(String url) {
         if (url.contains("@")) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "--from-registry must have no login, which other users of this machine could see. Put "
                             + HttpRegistryTransport.USER_INFO + "=USER:PASSWORD into the file of --from-config.");
         }
         try {
             return new HttpRegistryTransport(url, sourceSettings(), Duration.ofMillis(client.timeoutMs()));
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, e.getMessage() + '.', e);
+            throw CliException.usage(e.getMessage() + '.', e);
         }
     }
 
@@ -184,10 +183,8 @@ public final class MigrateCommand extends TransferCommand {
                     e);
         }
         if (await(target.admin().describeCluster().nodes()).stream().anyMatch(sourceBrokers::contains)) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "--from " + from + " and --bootstrap " + client.bootstrap()
-                            + " are the same cluster. Give the address of the new cluster with --bootstrap.");
+            throw CliException.usage("--from " + from + " and --bootstrap " + client.bootstrap()
+                    + " are the same cluster. Give the address of the new cluster with --bootstrap.");
         }
     }
 }

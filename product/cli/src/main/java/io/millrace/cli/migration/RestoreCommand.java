@@ -82,8 +82,7 @@ public final class RestoreCommand extends TransferCommand {
             return bucket.list ? listPoints() : restorePoint();
         }
         if (bucket.isAnySet()) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "--list, --cluster, --point, --endpoint, --region and --path-style need a URL such as s3://bucket/prefix or"
                             + " file:///mnt/archive, not " + source + '.');
         }

@@ -2,7 +2,6 @@ package io.millrace.cli.quota;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.metadata.access.QuotaKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,8 +83,7 @@ final class QuotaSetCommand extends AdminCommand {
         add(changes, QuotaKey.CONTROLLER_MUTATION_RATE, partitionChanges);
         add(changes, QuotaKey.CONNECTION_CREATION_RATE, connections);
         if (changes.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "Which limit? Give --produce, --consume, --request-percent, --partition-changes or --connections.");
         }
         await(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
@@ -101,7 +99,7 @@ final class QuotaSetCommand extends AdminCommand {
     private static void add(List<Op> changes, QuotaKey key, @Nullable Double value) {
         if (value != null) {
             key.valueError(value).ifPresent(error -> {
-                throw new CliException(ExitCode.USAGE, error);
+                throw CliException.usage(error);
             });
             changes.add(new Op(key.key(), value));
         }

@@ -1,7 +1,6 @@
 package io.millrace.cli.quota;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,12 +46,10 @@ final class QuotaTarget {
         add(names, ClientQuotaEntity.CLIENT_ID, clientId, defaultClientId);
         add(names, ClientQuotaEntity.IP, ip, defaultIp);
         if (names.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE, "Whose quota? Give --user, --client-id or --ip, or one of the --default options.");
+            throw CliException.usage("Whose quota? Give --user, --client-id or --ip, or one of the --default options.");
         }
         if (names.containsKey(ClientQuotaEntity.IP) && names.size() > 1) {
-            throw new CliException(
-                    ExitCode.USAGE, "An address cannot be combined with a user or client id: set two quotas.");
+            throw CliException.usage("An address cannot be combined with a user or client id: set two quotas.");
         }
         return new ClientQuotaEntity(names);
     }
@@ -60,7 +57,7 @@ final class QuotaTarget {
     private static void add(
             Map<String, @Nullable String> names, String type, @Nullable String name, boolean isDefault) {
         if (name != null && isDefault) {
-            throw new CliException(ExitCode.USAGE, "Give --" + type + " or --default-" + type + ", not both.");
+            throw CliException.usage("Give --" + type + " or --default-" + type + ", not both.");
         }
         if (name != null || isDefault) {
             names.put(type, name);

@@ -186,8 +186,7 @@ public final class ConsumeCommand extends CliCommand {
     private void consumeShared(
             String shareGroup, AcknowledgeType acknowledgement, Selection selection, RecordFormatter formatter) {
         if (group != null || selection.untilEnd() || !partitions.isEmpty() || !filter.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "--share cannot be combined with --group, --partition, --until-end, --to or a filter. Use"
                             + " --count to stop.");
         }
@@ -213,7 +212,7 @@ public final class ConsumeCommand extends CliCommand {
     private Selection selection() {
 
         if (count != null && count < 0) {
-            throw new CliException(ExitCode.USAGE, "--count must not be negative, but it is " + count + '.');
+            throw CliException.usage("--count must not be negative, but it is " + count + '.');
         }
         StartPoint end = untilEnd ? new StartPoint.End() : null;
         return new Selection(
@@ -233,7 +232,7 @@ public final class ConsumeCommand extends CliCommand {
             default -> TemplateFormatter.parse(format);
         };
         if (json && chosen instanceof TemplateFormatter) {
-            throw new CliException(ExitCode.USAGE, "Use either --json or a template for --format.");
+            throw CliException.usage("Use either --json or a template for --format.");
         }
         if (json || chosen instanceof JsonFormatter) {
             return new JsonFormatter(decoding);
@@ -277,15 +276,13 @@ public final class ConsumeCommand extends CliCommand {
             @Nullable StartPoint to) {
         Selection {
             if (inGroup && !partitions.isEmpty()) {
-                throw new CliException(
-                        ExitCode.USAGE,
+                throw CliException.usage(
                         "--group and --partition cannot be combined: the group assigns the partitions. Use one of them.");
             }
             if (from instanceof StartPoint.Time start
                     && to instanceof StartPoint.Time end
                     && end.timestampMs() < start.timestampMs()) {
-                throw new CliException(
-                        ExitCode.USAGE, "--to is earlier than --from. For ages, write for example --from 2h --to 1h.");
+                throw CliException.usage("--to is earlier than --from. For ages, write for example --from 2h --to 1h.");
             }
         }
 

@@ -144,8 +144,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                     ? Set.of()
                     : partitions.stream().map(PartitionInfo::partition).collect(Collectors.toSet());
         } catch (InvalidTopicException e) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "Invalid topic name '" + selection.topic() + "'. Use up to 249 letters, digits, '.', '_' and '-'.",
                     e);
         }

@@ -3,7 +3,6 @@ package io.millrace.cli.record;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.registry.CommandDecoding;
 import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.formats.RecordFields;
@@ -61,11 +60,11 @@ final class FilterOptions {
         try {
             expression = where == null ? null : RecordFilter.compile(where, chosen.ofAllParts());
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, "--where: " + e.getMessage(), e);
+            throw CliException.usage("--where: " + e.getMessage(), e);
         }
         for (String header : headers) {
             if (header.indexOf('=') < 1) {
-                throw new CliException(ExitCode.USAGE, "--header requires NAME=VALUE, not '" + header + "'.");
+                throw CliException.usage("--header requires NAME=VALUE, not '" + header + "'.");
             }
         }
     }
@@ -100,7 +99,7 @@ final class FilterOptions {
         } catch (UncheckedIOException e) {
             throw RegistryFailures.explain(Objects.requireNonNull(e.getCause()));
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.FAILED, "--where: " + e.getMessage(), e);
+            throw CliException.failed("--where: " + e.getMessage(), e);
         }
     }
 

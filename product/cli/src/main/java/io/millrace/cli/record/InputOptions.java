@@ -1,7 +1,6 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.input.CodeFenceInput;
 import io.millrace.cli.input.CsvObjectReader;
 import io.millrace.cli.input.CsvSettings;
@@ -240,14 +239,13 @@ final class InputOptions {
         try {
             return encoding == null ? StandardCharsets.UTF_8 : Charset.forName(encoding);
         } catch (IllegalArgumentException e) {
-            throw new CliException(
-                    ExitCode.USAGE, "--encoding: '" + encoding + "' is unknown. Use a name like windows-1252.", e);
+            throw CliException.usage("--encoding: '" + encoding + "' is unknown. Use a name like windows-1252.", e);
         }
     }
 
     private static void require(boolean condition, String message) {
         if (!condition) {
-            throw new CliException(ExitCode.USAGE, message);
+            throw CliException.usage(message);
         }
     }
 }

@@ -2,7 +2,6 @@ package io.millrace.cli.record;
 
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.time.Instant;
 import java.time.ZoneId;
 
@@ -15,7 +14,7 @@ public final class PointOption {
         try {
             return StartPoint.parse(text, Instant.now(), ZoneId.systemDefault());
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, option + ": " + e.getMessage() + '.', e);
+            throw CliException.usage(option + ": " + e.getMessage() + '.', e);
         }
     }
 }

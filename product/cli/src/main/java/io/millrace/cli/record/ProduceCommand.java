@@ -110,8 +110,7 @@ public final class ProduceCommand extends CliCommand {
     public Integer call() throws IOException {
         inputOptions.check();
         if (schemas.encodesKeys() && !inputOptions.hasKeys() && key == null) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "--key-schema needs keys. Add --key-separator, --key-field, --key or --format json.");
         }
         var defaults = new RecordDefaults(
@@ -164,7 +163,7 @@ public final class ProduceCommand extends CliCommand {
     private static Header parseHeader(String text) {
         int equalsSign = text.indexOf('=');
         if (equalsSign < 1) {
-            throw new CliException(ExitCode.USAGE, "--header requires NAME=VALUE, not '" + text + "'.");
+            throw CliException.usage("--header requires NAME=VALUE, not '" + text + "'.");
         }
         return new RecordHeader(
                 text.substring(0, equalsSign), text.substring(equalsSign + 1).getBytes(StandardCharsets.UTF_8));

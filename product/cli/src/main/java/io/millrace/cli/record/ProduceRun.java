@@ -161,7 +161,7 @@ final class ProduceRun {
             String before = records > 1
                     ? String.format(Locale.ROOT, "The %,d records before it were", records)
                     : records == 1 ? "The record before it was" : "Nothing was";
-            fail(new CliException(ExitCode.USAGE, message + ". " + before + " sent.", cause));
+            fail(CliException.usage(message + ". " + before + " sent.", cause));
         }
     }
 
@@ -209,8 +209,7 @@ final class ProduceRun {
     }
 
     private static CliException stoppedBeforeResponse(InputPlace place) {
-        return new CliException(
-                ExitCode.FAILED,
+        return CliException.failed(
                 place.subject() + " was not written: the command was stopped before the broker responded.");
     }
 

@@ -2,7 +2,6 @@ package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.ProgressLine;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -38,8 +37,7 @@ final class ReplayRun implements RecordDestination {
         if (next.key() == null && next.value() == null && next.headers().lastHeader(DEAD_LETTER_HEADER) != null) {
             fail(
                     source,
-                    new CliException(
-                            ExitCode.FAILED,
+                    CliException.failed(
                             "It only refers to the failed record. Replay the topic, partition and offset in its headers, and set errors.deadletterqueue.copy.record.enable for the share group."));
         }
         if (failure.get() != null) {

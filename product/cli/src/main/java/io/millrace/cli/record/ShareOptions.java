@@ -1,7 +1,6 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -28,11 +27,10 @@ final class ShareOptions {
     AcknowledgeType acknowledgement() {
         int count = (accept ? 1 : 0) + (reject ? 1 : 0) + (release ? 1 : 0);
         if (count > 1) {
-            throw new CliException(ExitCode.USAGE, "Use only one of --accept, --reject and --release.");
+            throw CliException.usage("Use only one of --accept, --reject and --release.");
         }
         if (count > 0 && group == null) {
-            throw new CliException(
-                    ExitCode.USAGE, "--accept, --reject and --release need a share group: add --share GROUP.");
+            throw CliException.usage("--accept, --reject and --release need a share group: add --share GROUP.");
         }
         if (reject) {
             return AcknowledgeType.REJECT;

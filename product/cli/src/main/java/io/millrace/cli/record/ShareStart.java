@@ -3,7 +3,6 @@ package io.millrace.cli.record;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -14,7 +13,6 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** Sets where a share group starts to read partitions that it has not read before. The broker stores that for each group. */
 final class ShareStart {
@@ -27,10 +25,7 @@ final class ShareStart {
      * @throws CliException if the topic does not exist
      */
     static void configure(Admin admin, String topic, String group, StartPoint from, boolean isExplicit) {
-        AdminCommand.await(
-                admin.describeTopics(List.of(topic)).allTopicNames(),
-                UnknownTopicOrPartitionException.class,
-                CliException.topicNotFound(topic));
+        AdminCommand.describeTopic(admin, topic);
         String value = value(from, System.currentTimeMillis());
         try {
             configure(admin, group, value, isExplicit);
@@ -70,8 +65,7 @@ final class ShareStart {
             case StartPoint.Time(long timestampMs) ->
                 "by_duration:" + Duration.ofMillis(Math.max(0, nowMs - timestampMs));
             case StartPoint.Offset _, StartPoint.Last _ ->
-                throw new CliException(
-                        ExitCode.USAGE,
+                throw CliException.usage(
                         "With --share, --from takes beginning, end, an age or a time. To start at an offset, use"
                                 + " 'millrace group reset'.");
         };

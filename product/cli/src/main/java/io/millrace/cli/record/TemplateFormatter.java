@@ -1,7 +1,6 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.formats.registry.RecordPart;
 import java.io.IOException;
 import java.io.Writer;
@@ -23,8 +22,7 @@ record TemplateFormatter(List<RecordFormatter> parts) implements RecordFormatter
     /** @throws CliException if the template has an unknown placeholder, or none */
     static TemplateFormatter parse(String template) {
         if (!template.contains("%")) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "--format takes text, json or a template such as '%k: %v', not '" + template + "'.");
         }
         List<MatchResult> tokens =
@@ -68,10 +66,8 @@ record TemplateFormatter(List<RecordFormatter> parts) implements RecordFormatter
 
     private static RecordFormatter literal(String text) {
         if (text.startsWith("%")) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "--format has the unknown placeholder '" + text
-                            + "'. Use %t %p %o %T %d %k %v %K %V %h %h{NAME}, or %% for a percent sign.");
+            throw CliException.usage("--format has the unknown placeholder '" + text
+                    + "'. Use %t %p %o %T %d %k %v %K %V %h %h{NAME}, or %% for a percent sign.");
         }
         return text(_ -> text);
     }

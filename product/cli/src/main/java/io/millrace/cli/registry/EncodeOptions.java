@@ -2,7 +2,6 @@ package io.millrace.cli.registry;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.schema.InvalidSchemaException;
@@ -66,14 +65,14 @@ public final class EncodeOptions {
     /** Fetches the schemas, if there are any. */
     public RecordEncoding encoding(ClientOptions client) {
         if (valueSubject == null && (valueVersion != null || valueMessage != null)) {
-            throw new CliException(ExitCode.USAGE, "--schema-version and --message need --schema SUBJECT.");
+            throw CliException.usage("--schema-version and --message need --schema SUBJECT.");
         }
         if (keySubject == null && (keyVersion != null || keyMessage != null)) {
-            throw new CliException(ExitCode.USAGE, "--key-schema-version and --key-message need --key-schema SUBJECT.");
+            throw CliException.usage("--key-schema-version and --key-message need --key-schema SUBJECT.");
         }
         if (valueSubject == null && keySubject == null) {
             if (registry.url != null) {
-                throw new CliException(ExitCode.USAGE, "--registry needs --schema SUBJECT or --key-schema SUBJECT.");
+                throw CliException.usage("--registry needs --schema SUBJECT or --key-schema SUBJECT.");
             }
             return new RecordEncoding(null, null, values.notation());
         }
@@ -96,12 +95,11 @@ public final class EncodeOptions {
         } catch (IOException e) {
             throw RegistryFailures.explain(e, subject);
         } catch (InvalidSchemaException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
+            throw CliException.failed(
                     "Cannot use the schema of subject '" + subject + "': " + RegistryFailures.sentence(e.getMessage()),
                     e);
         } catch (SchemaMismatchException e) {
-            throw new CliException(ExitCode.USAGE, RegistryFailures.sentence(e.getMessage()), e);
+            throw CliException.usage(RegistryFailures.sentence(e.getMessage()), e);
         }
     }
 }

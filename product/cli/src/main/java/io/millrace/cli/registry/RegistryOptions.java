@@ -2,7 +2,6 @@ package io.millrace.cli.registry;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.formats.registry.HttpRegistryTransport;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.ClusterRegistry;
@@ -62,6 +61,6 @@ public final class RegistryOptions {
     }
 
     private static CliException invalid(IllegalArgumentException cause) {
-        return new CliException(ExitCode.USAGE, cause.getMessage() + '.', cause);
+        return CliException.usage(cause.getMessage() + '.', cause);
     }
 }

@@ -5,7 +5,6 @@ import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ReportOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 
@@ -24,8 +23,7 @@ public final class ActivityClient {
             Admin admin, Subject subject, String argument, Class<R> type) {
         return find(admin, subject, argument, type)
                 .orElseThrow(
-                        () -> new CliException(
-                                ExitCode.FAILED,
+                        () -> CliException.failed(
                                 "The broker has no activity reports: it is Apache Kafka, or an older Millrace. 'topic describe', 'group describe' and 'cluster status' work without them."));
     }
 }

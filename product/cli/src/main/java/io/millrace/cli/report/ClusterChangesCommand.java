@@ -5,7 +5,6 @@ import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.ChangeRow;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.system.Amounts;
 import java.time.Instant;
@@ -39,8 +38,7 @@ public final class ClusterChangesCommand extends ReportCommand<ChangeRow> {
     }
 
     private long sinceMs() {
-        var invalid = new CliException(
-                ExitCode.USAGE,
+        var invalid = CliException.usage(
                 "--since takes an age (15m, 2h, 7d) or a time (2026-01-31, 2026-01-31T12:00:00Z), not '" + since
                         + "'.");
         try {

@@ -3,7 +3,6 @@ package io.millrace.cli.report;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.output.Table;
 import io.millrace.protocol.operation.RecordJson;
@@ -55,7 +54,7 @@ abstract class ReportCommand<R extends Record> extends AdminCommand {
     @Override
     protected final void run(Admin admin) {
         if (limit != null && limit < 1) {
-            throw new CliException(ExitCode.USAGE, "--limit must be at least 1, but it is " + limit + '.');
+            throw CliException.usage("--limit must be at least 1, but it is " + limit + '.');
         }
         show(read(admin));
         if (watch) {

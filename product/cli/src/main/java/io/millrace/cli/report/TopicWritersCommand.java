@@ -3,12 +3,10 @@ package io.millrace.cli.report;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.WriterRow;
-import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.Table;
 import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -28,10 +26,7 @@ public final class TopicWritersCommand extends ReportCommand<WriterRow> {
 
     @Override
     ActivityReport<WriterRow> read(Admin admin) {
-        await(
-                admin.describeTopics(List.of(topic)).allTopicNames(),
-                UnknownTopicOrPartitionException.class,
-                CliException.topicNotFound(topic));
+        describeTopic(admin, topic);
         return ActivityClient.read(admin, Subject.WRITERS, topic, WriterRow.class);
     }
 

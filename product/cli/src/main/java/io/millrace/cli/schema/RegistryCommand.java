@@ -2,7 +2,6 @@ package io.millrace.cli.schema;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryFailures;
@@ -30,7 +29,7 @@ abstract class RegistryCommand extends ResultCommand {
     public Integer call() {
         String subject = subject();
         if (subject != null && subject.isBlank()) {
-            throw new CliException(ExitCode.USAGE, "The subject is empty. Name one, such as orders-value.");
+            throw CliException.usage("The subject is empty. Name one, such as orders-value.");
         }
         try (RegistryConnection connection = registryOptions.open(client)) {
             return run(connection.client());

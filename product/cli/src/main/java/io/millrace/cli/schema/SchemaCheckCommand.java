@@ -119,20 +119,17 @@ final class SchemaCheckCommand extends RegistryCommand {
     int run(RegistryClient registry) throws IOException {
         if (path != null && against.isEmpty()) {
             if (level != null || !imports.isEmpty()) {
-                throw new CliException(
-                        ExitCode.USAGE,
+                throw CliException.usage(
                         "--level and --import need --against. A subject has its own level, and takes --reference.");
             }
             return checkSubject(registry, firstArgument, SchemaFile.read(path));
         }
         if (path != null || against.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "Name a subject and a file, or a file and --against with the file of the old schema.");
         }
         if (version != null || !options.references.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE, "--version and --reference need a subject. With --against, use --import.");
+            throw CliException.usage("--version and --reference need a subject. With --against, use --import.");
         }
         return checkFiles(Path.of(firstArgument));
     }
@@ -189,10 +186,8 @@ final class SchemaCheckCommand extends RegistryCommand {
                 .toList();
         CompatibilityLevel chosen = Objects.requireNonNullElse(level, CompatibilityLevel.BACKWARD);
         if (earlier.size() > 1 && !chosen.isTransitive()) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "The level " + chosen + " checks only one earlier schema, but --against names " + earlier.size()
-                            + ". Use a transitive level, such as --level backward_transitive.");
+            throw CliException.usage("The level " + chosen + " checks only one earlier schema, but --against names "
+                    + earlier.size() + ". Use a transitive level, such as --level backward_transitive.");
         }
         String names = String.join(
                 ", ", earlier.stream().map(FileCompatibility.Named::name).toList());

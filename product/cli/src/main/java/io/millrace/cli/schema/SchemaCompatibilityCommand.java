@@ -51,7 +51,7 @@ final class SchemaCompatibilityCommand extends RegistryCommand {
     @Override
     int run(RegistryClient registry) throws IOException {
         if (level != null && reset) {
-            throw new CliException(ExitCode.USAGE, "Use either --set or --reset.");
+            throw CliException.usage("Use either --set or --reset.");
         }
         if (level != null) {
             registry.setCompatibility(subject, level.name());

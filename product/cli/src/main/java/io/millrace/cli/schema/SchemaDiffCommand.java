@@ -76,7 +76,7 @@ final class SchemaDiffCommand extends RegistryCommand {
     @Override
     int run(RegistryClient registry) throws IOException {
         if (path == null ? options.type != null || !options.references.isEmpty() : to != null) {
-            throw new CliException(ExitCode.USAGE, "Use either --to, or a file with its --type and --reference.");
+            throw CliException.usage("Use either --to, or a file with its --type and --reference.");
         }
         if (path == null) {
             VersionedSchema newer = version(registry, to);

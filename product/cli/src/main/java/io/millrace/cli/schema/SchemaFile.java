@@ -49,33 +49,31 @@ record SchemaFile(String name, String text) {
             throw notUtf8(name);
         } catch (IOException e) {
             String reason = e instanceof AccessDeniedException ? "permission denied" : e.getMessage();
-            throw new CliException(ExitCode.USAGE, "Cannot read " + name + ": " + reason + '.', e);
+            throw CliException.usage("Cannot read " + name + ": " + reason + '.', e);
         }
     }
 
     private static SchemaFile read(String name, InputStream in) throws IOException {
         byte[] bytes = new TextInput(in).readNBytes(SchemaLimits.TEXT_BYTES_MAX + 1);
         if (bytes.length > SchemaLimits.TEXT_BYTES_MAX) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    name + " is larger than " + SchemaLimits.TEXT_BYTES_MAX
-                            + " bytes. Split the schema, and join the parts with --reference.");
+            throw CliException.usage(name + " is larger than " + SchemaLimits.TEXT_BYTES_MAX
+                    + " bytes. Split the schema, and join the parts with --reference.");
         }
         String text = new String(bytes, StandardCharsets.UTF_8);
         if (text.startsWith("Obj\u0001")) {
-            throw new CliException(ExitCode.USAGE, name + " has Avro records. Name the file of their schema (.avsc).");
+            throw CliException.usage(name + " has Avro records. Name the file of their schema (.avsc).");
         }
         if (TextInput.isGarbled(text)) {
             throw notUtf8(name);
         }
         if (text.isBlank()) {
-            throw new CliException(ExitCode.USAGE, name + " is empty. Name a file with a schema.");
+            throw CliException.usage(name + " is empty. Name a file with a schema.");
         }
         return new SchemaFile(name, text.replace("\r\n", "\n"));
     }
 
     private static CliException notUtf8(String name) {
-        return new CliException(ExitCode.USAGE, name + " is not text in UTF-8. Save it as UTF-8.");
+        return CliException.usage(name + " is not text in UTF-8. Save it as UTF-8.");
     }
 
     /**
@@ -86,8 +84,7 @@ record SchemaFile(String name, String text) {
         try {
             SchemaType type = chosen == null ? SchemaTypeGuess.of(name, text).orElseGet(usual) : chosen;
             if (type == null) {
-                throw new CliException(
-                        ExitCode.USAGE,
+                throw CliException.usage(
                         "Cannot tell the format of " + name + ". Add --type avro, --type protobuf or --type json.");
             }
             return type;
@@ -124,6 +121,6 @@ record SchemaFile(String name, String text) {
     }
 
     CliException invalid(Exception cause) {
-        return new CliException(ExitCode.USAGE, name + ": " + RegistryFailures.sentence(cause.getMessage()), cause);
+        return CliException.usage(name + ": " + RegistryFailures.sentence(cause.getMessage()), cause);
     }
 }

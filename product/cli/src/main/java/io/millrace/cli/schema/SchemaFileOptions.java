@@ -1,7 +1,6 @@
 package io.millrace.cli.schema;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaSource;
@@ -57,10 +56,8 @@ final class SchemaFileOptions {
         for (String reference : references) {
             Matcher parts = REFERENCE.matcher(reference);
             if (!parts.matches() || reference.endsWith("=")) {
-                throw new CliException(
-                        ExitCode.USAGE,
-                        "--reference takes [NAME=]SUBJECT[:VERSION], such as shop.Money=money:1, not '" + reference
-                                + "'.");
+                throw CliException.usage("--reference takes [NAME=]SUBJECT[:VERSION], such as shop.Money=money:1, not '"
+                        + reference + "'.");
             }
             String subject = parts.group(2);
             int version = parts.group(3) == null ? RegistryClient.LATEST : Integer.parseInt(parts.group(3));

@@ -52,7 +52,7 @@ final class SchemaListCommand extends RegistryCommand {
         } else if (prefix.isEmpty()) {
             listVersions(registry, subject);
         } else {
-            throw new CliException(ExitCode.USAGE, "Use either a subject or --prefix.");
+            throw CliException.usage("Use either a subject or --prefix.");
         }
         return ExitCode.DONE;
     }

@@ -66,9 +66,8 @@ final class SchemaRegisterCommand extends RegistryCommand {
             int id = registry.register(subject, source, normalize);
             report(
                     registry.lookUp(subject, source, normalize)
-                            .orElseThrow(() -> new CliException(
-                                    ExitCode.FAILED,
-                                    "The schema got the id " + id + ", but subject '" + subject
+                            .orElseThrow(() ->
+                                    CliException.failed("The schema got the id " + id + ", but subject '" + subject
                                             + "' does not list it. Check with 'millrace schema list " + subject
                                             + "'.")),
                     true);
@@ -81,8 +80,7 @@ final class SchemaRegisterCommand extends RegistryCommand {
                 throw file.invalid(e);
             }
             if (e.errorCode() == RegistryErrorException.INCOMPATIBLE_SCHEMA) {
-                throw new CliException(
-                        ExitCode.FAILED,
+                throw CliException.failed(
                         RegistryFailures.sentence(e.getMessage()) + " See the changes with 'millrace schema diff "
                                 + subject + ' ' + path + "'.",
                         e);

@@ -65,7 +65,7 @@ final class SchemaShowCommand extends RegistryCommand {
         } else if (id != null && subject == null && version == null) {
             showById(registry, parseId(id));
         } else {
-            throw new CliException(ExitCode.USAGE, "Name either a subject, with or without --version, or --id ID.");
+            throw CliException.usage("Name either a subject, with or without --version, or --id ID.");
         }
         return ExitCode.DONE;
     }
@@ -76,7 +76,7 @@ final class SchemaShowCommand extends RegistryCommand {
                     ? new SchemaId.Numeric(Integer.parseInt(text))
                     : new SchemaId.Guid(UUID.fromString(text));
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, "--id takes a 32-bit number or a GUID, not '" + text + "'.", e);
+            throw CliException.usage("--id takes a 32-bit number or a GUID, not '" + text + "'.", e);
         }
     }
 

@@ -3,7 +3,6 @@ package io.millrace.cli.topic;
 import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.broker.admin.AdoptOperation;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -42,8 +41,7 @@ final class TopicAdoptCommand extends UnknownLogsCommand {
             operations(admin)
                     .call(AdoptOperation.TYPE, new AdoptOperation.Request(any.topicId(), newName, partitions, force));
         } catch (TopicExistsException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
+            throw CliException.failed(
                     "Another topic named '" + name + "' exists. Choose a name, such as: millrace topic adopt " + topic
                             + " --as " + name + "-adopted",
                     e);

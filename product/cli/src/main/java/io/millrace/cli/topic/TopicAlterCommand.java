@@ -2,7 +2,6 @@ package io.millrace.cli.topic;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -12,7 +11,6 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,20 +50,17 @@ final class TopicAlterCommand extends AdminCommand {
     protected void run(Admin admin) {
         List<AlterConfigOp> changes = configChanges();
         if (partitions == null && changes.isEmpty()) {
-            throw new CliException(
-                    ExitCode.USAGE, "Nothing to change. Use --partitions N, --config KEY=VALUE or --reset KEY.");
+            throw CliException.usage("Nothing to change. Use --partitions N, --config KEY=VALUE or --reset KEY.");
         }
-        CliException notFound = CliException.topicNotFound(topic);
         if (partitions != null) {
             var increase = Map.of(topic, NewPartitions.increaseTo(partitions));
-            await(admin.createPartitions(increase).all(), UnknownTopicOrPartitionException.class, notFound);
+            awaitTopic(topic, admin.createPartitions(increase).all());
         }
         if (!changes.isEmpty()) {
             var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-            await(
-                    admin.incrementalAlterConfigs(Map.of(resource, changes)).all(),
-                    UnknownTopicOrPartitionException.class,
-                    notFound);
+            awaitTopic(
+                    topic,
+                    admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
             warnOfKeysWithoutEffect(configs.keySet());
         }
         printResult("Altered topic " + topic + ".", "topic", topic, "altered", true);

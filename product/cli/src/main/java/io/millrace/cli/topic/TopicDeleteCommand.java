@@ -103,10 +103,7 @@ final class TopicDeleteCommand extends AdminCommand {
     /** Returns false if the topic does not exist and {@code --if-exists} is given. */
     private boolean awaitDeletion(DeleteTopicsResult result, String topic) {
         try {
-            await(
-                    result.topicNameValues().get(topic),
-                    UnknownTopicOrPartitionException.class,
-                    CliException.topicNotFound(topic));
+            awaitTopic(topic, result.topicNameValues().get(topic));
             return true;
         } catch (CliException e) {
             if (ifExists) {
@@ -168,7 +165,7 @@ final class TopicDeleteCommand extends AdminCommand {
 
     private void freeById(DeletedTopicsClient deleted) {
         if (!now || topics.size() > 1) {
-            throw new CliException(ExitCode.USAGE, "--id needs --now and a single topic.");
+            throw CliException.usage("--id needs --now and a single topic.");
         }
         String topic = topics.getFirst();
         Optional<String> found = ids(deleted.named(topic)).stream()

@@ -5,7 +5,6 @@ import io.millrace.broker.activity.ActivityRows.PinRow;
 import io.millrace.broker.activity.ActivityRows.TopicRow;
 import io.millrace.broker.tiering.TieredRow;
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
@@ -30,7 +29,6 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
@@ -48,10 +46,8 @@ final class TopicDescribeCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         for (String name : topics) {
-            TopicDescription topic = await(
-                    admin.describeTopics(List.of(name)).topicNameValues().get(name),
-                    UnknownTopicOrPartitionException.class,
-                    CliException.topicNotFound(name));
+            TopicDescription topic = awaitTopic(
+                    name, admin.describeTopics(List.of(name)).topicNameValues().get(name));
             var details = new Details(
                     topic,
                     topicConfigs(admin, name),

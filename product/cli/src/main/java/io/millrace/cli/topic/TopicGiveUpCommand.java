@@ -6,7 +6,6 @@ import io.millrace.broker.activity.DamageRow;
 import io.millrace.broker.admin.GiveUpOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import java.util.ArrayList;
@@ -18,7 +17,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -55,16 +53,11 @@ final class TopicGiveUpCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        TopicDescription description = await(
-                admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
-                UnknownTopicOrPartitionException.class,
-                CliException.topicNotFound(topic));
+        TopicDescription description = describeTopic(admin, topic);
         if (partition != null
                 && (partition < 0 || partition >= description.partitions().size())) {
-            throw new CliException(
-                    ExitCode.USAGE,
-                    "Topic " + topic + " has no partition " + partition + ". Its last one is "
-                            + (description.partitions().size() - 1) + '.');
+            throw CliException.usage("Topic " + topic + " has no partition " + partition + ". Its last one is "
+                    + (description.partitions().size() - 1) + '.');
         }
         ActivityReport<DamageRow> report = ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class);
         List<DamageRow> rows = selected(report);
@@ -117,12 +110,11 @@ final class TopicGiveUpCommand extends AdminCommand {
             operations(admin).call(GiveUpOperation.TYPE, request);
             return "given_up";
         } catch (PolicyViolationException refused) {
-            throw new CliException(ExitCode.FAILED, String.valueOf(refused.getMessage()), refused);
+            throw CliException.failed(String.valueOf(refused.getMessage()), refused);
         } catch (ResourceNotFoundException none) {
             if (selected(ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class)).stream()
                     .anyMatch(now -> overlap(now, row))) {
-                throw new CliException(
-                        ExitCode.FAILED,
+                throw CliException.failed(
                         "The damage of partition " + row.partition() + " reaches beyond the offsets "
                                 + row.firstOffset() + " to " + row.lastOffset() + ". Run the command again.",
                         none);

@@ -3,7 +3,6 @@ package io.millrace.cli.topic;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.LogOffsets;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,7 +14,6 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,10 +46,7 @@ final class TopicPurgeCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        TopicDescription description = await(
-                admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
-                UnknownTopicOrPartitionException.class,
-                CliException.topicNotFound(topic));
+        TopicDescription description = describeTopic(admin, topic);
         List<TopicPartition> partitions = description.partitions().stream()
                 .map(partition -> new TopicPartition(topic, partition.partition()))
                 .toList();
@@ -81,8 +76,8 @@ final class TopicPurgeCommand extends AdminCommand {
                 return timestampMs;
             }
         } catch (IllegalArgumentException e) {
-            throw new CliException(ExitCode.USAGE, BEFORE_NEEDS_TIME + text + "'.", e);
+            throw CliException.usage(BEFORE_NEEDS_TIME + text + "'.", e);
         }
-        throw new CliException(ExitCode.USAGE, BEFORE_NEEDS_TIME + text + "'.");
+        throw CliException.usage(BEFORE_NEEDS_TIME + text + "'.");
     }
 }

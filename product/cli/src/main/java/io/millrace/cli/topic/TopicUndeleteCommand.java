@@ -3,7 +3,6 @@ package io.millrace.cli.topic;
 import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -53,8 +52,7 @@ final class TopicUndeleteCommand extends AdminCommand {
         try {
             client.restore(deleted.topicId(), name);
         } catch (TopicExistsException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
+            throw CliException.failed(
                     "A topic named '" + name + "' exists. Restore the deleted one under another name, such as:"
                             + " millrace topic undelete " + topic + (id == null ? "" : " --id " + id) + " --as " + name
                             + "-restored",

@@ -32,8 +32,7 @@ abstract class UnknownLogsCommand extends AdminCommand {
                     "No running broker has unknown logs of '" + topic + "'. See 'millrace topic unknown'.");
         }
         if (ids.size() > 1) {
-            throw new CliException(
-                    ExitCode.USAGE, "Several topics had the name '" + topic + "'. Use one of their ids: " + ids + '.');
+            throw CliException.usage("Several topics had the name '" + topic + "'. Use one of their ids: " + ids + '.');
         }
         change(admin, logs, report.missingBrokers());
     }

@@ -1,7 +1,6 @@
 package io.millrace.cli.user;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.Terminal;
 import io.millrace.cli.input.LineReader;
 import io.millrace.cli.input.RecordFormatException;
@@ -26,7 +25,7 @@ public final class PasswordInput {
     public static String read(String user, @Nullable Path file) {
         String password = file == null && Terminal.isStdinTerminal() ? prompt(user) : readFirstLine(file);
         if (password.isEmpty()) {
-            throw new CliException(ExitCode.USAGE, "The password is empty. Nothing was changed.");
+            throw CliException.usage("The password is empty. Nothing was changed.");
         }
         return password;
     }
@@ -37,27 +36,25 @@ public final class PasswordInput {
             byte[] line = new LineReader(in, MAX_BYTES).next();
             String password = line == null ? "" : new String(line, StandardCharsets.UTF_8);
             if (TextInput.isGarbled(password)) {
-                throw new CliException(
-                        ExitCode.USAGE, "The password in " + source + " is not in UTF-8. Save it as UTF-8.");
+                throw CliException.usage("The password in " + source + " is not in UTF-8. Save it as UTF-8.");
             }
             return password.lines().findFirst().orElse("");
         } catch (NoSuchFileException e) {
-            throw new CliException(ExitCode.USAGE, "--password-file: file " + source + " does not exist.", e);
+            throw CliException.usage("--password-file: file " + source + " does not exist.", e);
         } catch (IOException | RecordFormatException e) {
-            throw new CliException(
-                    ExitCode.USAGE, "Cannot read the password from " + source + ": " + e.getMessage() + '.', e);
+            throw CliException.usage("Cannot read the password from " + source + ": " + e.getMessage() + '.', e);
         }
     }
 
     private static String prompt(String user) {
         Console console = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
-                .orElseThrow(() -> new CliException(
-                        ExitCode.USAGE, "Cannot ask for the password in this terminal. Use --password-file FILE."));
+                .orElseThrow(() ->
+                        CliException.usage("Cannot ask for the password in this terminal. Use --password-file FILE."));
         char[] password = console.readPassword("New password for %s: ", user);
         char[] repeated = console.readPassword("Repeat the password: ");
         if (password == null || !Arrays.equals(password, repeated)) {
-            throw new CliException(ExitCode.USAGE, "The passwords do not match. Nothing was changed.");
+            throw CliException.usage("The passwords do not match. Nothing was changed.");
         }
         return new String(password);
     }

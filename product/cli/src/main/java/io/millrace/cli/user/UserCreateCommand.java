@@ -2,7 +2,6 @@ package io.millrace.cli.user;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.security.sasl.Passwords;
 import java.nio.charset.StandardCharsets;
@@ -75,18 +74,15 @@ final class UserCreateCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         if (randomPassword && (clientFile == null || passwordFile != null)) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     "Use --random-password with " + UserFile.OPTION + " FILE, and without --password-file.");
         }
         boolean exists = await(admin.describeUserScramCredentials().users()).contains(name);
         if (exists && !replace) {
-            throw new CliException(
-                    ExitCode.FAILED, "User '" + name + "' exists already. Change the password with --replace.");
+            throw CliException.failed("User '" + name + "' exists already. Change the password with --replace.");
         }
         if (!exists && !StandardCharsets.US_ASCII.newEncoder().canEncode(name)) {
-            throw new CliException(
-                    ExitCode.USAGE, "Invalid user name '" + name + "': SCRAM supports only ASCII characters.");
+            throw CliException.usage("Invalid user name '" + name + "': SCRAM supports only ASCII characters.");
         }
         Optional<UserFile> file = Optional.ofNullable(clientFile).map(path -> new UserFile(path, name, client));
         file.ifPresent(UserFile::check);

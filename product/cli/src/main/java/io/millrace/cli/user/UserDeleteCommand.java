@@ -32,8 +32,7 @@ final class UserDeleteCommand extends AdminCommand {
     /** The last user is also the one who runs this command. */
     static void requireOtherUser(String name, Collection<String> users) {
         if (users.stream().allMatch(name::equals)) {
-            throw new CliException(
-                    ExitCode.FAILED,
+            throw CliException.failed(
                     "'" + name + "' is the last user. Create another one first, or nobody can log in. --force deletes"
                             + " the last user anyway.");
         }

@@ -3,7 +3,6 @@ package io.millrace.cli.user;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
-import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.PropertiesFile;
 import io.millrace.security.ClientFile;
 import io.millrace.security.OwnerOnlyFile;
@@ -46,18 +45,15 @@ record UserFile(Path file, String user, ClientOptions client) {
     void check() {
         SecurityProtocol protocol = client.securityProtocol();
         if (protocol != SecurityProtocol.SASL_SSL && protocol != SecurityProtocol.SASL_PLAINTEXT) {
-            throw new CliException(
-                    ExitCode.USAGE,
+            throw CliException.usage(
                     OPTION + " writes the addresses of the listener that this command uses, but " + protocol
                             + " has no passwords. Connect to a SASL_SSL listener with --client-config. Nothing was changed.");
         }
         for (Path each : List.of(file, pending())) {
             if (Files.exists(each)
                     && !(Files.isRegularFile(each) && ClientFile.belongsTo(PropertiesFile.read(OPTION, each), user))) {
-                throw new CliException(
-                        ExitCode.USAGE,
-                        each + " exists, and is not a client file of user " + user
-                                + ". Choose another file. Nothing was changed.");
+                throw CliException.usage(each + " exists, and is not a client file of user " + user
+                        + ". Choose another file. Nothing was changed.");
             }
         }
     }
@@ -76,7 +72,7 @@ record UserFile(Path file, String user, ClientOptions client) {
             String bootstrap = ClientFileUpdates.bootstrapReplacing(old, running);
             OwnerOnlyFile.write(pending(), contents(password).text(bootstrap));
         } catch (IOException e) {
-            throw new CliException(ExitCode.FAILED, "Cannot write " + file + ": " + e + ". Nothing was changed.", e);
+            throw CliException.failed("Cannot write " + file + ": " + e + ". Nothing was changed.", e);
         }
     }
 
@@ -84,10 +80,8 @@ record UserFile(Path file, String user, ClientOptions client) {
         try {
             Files.move(pending(), file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            throw new CliException(
-                    ExitCode.FAILED,
-                    "The password is set, but its file cannot be renamed: " + e + ". Use " + pending() + '.',
-                    e);
+            throw CliException.failed(
+                    "The password is set, but its file cannot be renamed: " + e + ". Use " + pending() + '.', e);
         }
     }
 

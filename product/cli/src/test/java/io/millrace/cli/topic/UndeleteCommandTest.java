@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
+import io.millrace.migration.records.ClusterAdmin;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,7 +48,7 @@ class UndeleteCommandTest {
 
     private void open(Map<String, String> settings) throws IOException {
         cluster = new LocalCluster(data, settings);
-        admin = Admin.create(Map.of("bootstrap.servers", cluster.bootstrap()));
+        admin = new ClusterAdmin(Map.of("bootstrap.servers", cluster.bootstrap()));
     }
 
     @AfterAll

@@ -42,6 +42,7 @@ public final class ModelLog extends TestPartitionLog {
     private @Nullable LogListener listener;
 
     private LogConfig config = LogConfig.DEFAULTS;
+    private long recordTimestampMs;
 
     public ModelLog(TopicIdPartition partition, VirtualTime time, LongSupplier flushMs) {
         this.partition = partition;
@@ -203,6 +204,16 @@ public final class ModelLog extends TestPartitionLog {
     @Override
     public void reconfigure(LogConfig changed) {
         config = changed;
+    }
+
+    public void removeTimestamps() {
+        recordTimestampMs = -1;
+    }
+
+    @Override
+    public Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset) {
+        return Optional.of(new TimestampedOffset(recordTimestampMs, logStartOffset(), -1))
+                .filter(first -> first.timestampMs() >= timestampMs && first.offset() < limitOffset);
     }
 
     /** All records count as written at time 0. */

@@ -35,8 +35,10 @@ final class OutdatedLog {
     static boolean hasOldEnd(PartitionLog log, long nowMs) {
         long marginMs = log.config().cleanup().compaction().deleteRetentionMs() / 2;
         try {
-            return log.segmentsFrom(log.end().offset() - 1).stream()
-                    .noneMatch(last -> Math.abs(nowMs - last.latestMs()) < marginMs);
+            long end = log.end().offset();
+            // A segment without timestamps reports the time of its file, which a cut or a copy renews.
+            return log.segmentsFrom(end - 1).stream().noneMatch(last -> Math.abs(nowMs - last.latestMs()) < marginMs)
+                    || log.firstAtOrAfter(Math.max(0, nowMs - marginMs), end).isEmpty();
         } catch (KafkaException e) {
             LOG.warn(
                     "{}: cannot read the time of the last record, so it counts as old: {}",

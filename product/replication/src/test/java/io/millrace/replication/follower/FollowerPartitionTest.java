@@ -150,6 +150,15 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     }
 
     @Test
+    void fetchesALogWithoutTimestampsAgainAlthoughItsFileIsRecent() {
+        findCompactedLog(Duration.ofMinutes(1));
+        log.removeTimestamps();
+        kept = CompletableFuture.completedFuture(null);
+        respond(records(5, 2).setHighWatermark(7));
+        assertThat(log.end().offset()).isZero();
+    }
+
+    @Test
     void continuesARecentLogAcrossAGap() {
         findCompactedLog(Duration.ofHours(11));
         respond(records(5, 2).setHighWatermark(7));

@@ -114,10 +114,15 @@ public final class VoterPlan {
         return members.stream()
                 .filter(member -> !isUsableVoter(member))
                 .filter(member -> usableVoters() > 0 && (isReplaced || !mayVote(member)))
-                .min(Comparator.comparing(QuorumMember::peer))
+                .min(Comparator.comparingInt(this::removalOrder).thenComparing(QuorumMember::peer))
                 .map(leaving -> members.stream()
                         .filter(member -> !member.equals(leaving))
                         .toList());
+    }
+
+    /** The remaining voters must commit the change. A peer that has left the cluster never votes again, and an absent one may not. */
+    private int removalOrder(QuorumMember member) {
+        return candidate(member).map(broker -> broker.isReachable() ? 2 : 1).orElse(0);
     }
 
     private Optional<Candidate> candidate(QuorumMember member) {

@@ -154,6 +154,26 @@ class VoterPlanTest {
     }
 
     @Test
+    void removesTheFormerPeerOfARejoiningBrokerBeforeAFencedVoter() {
+        List<QuorumMember> three = planned(SINGLE, brokersUpTo(3));
+        List<Candidate> candidates = List.of(
+                candidate(1, "", true),
+                candidate(2, "", false),
+                new Candidate("3.new", "host-3", "", Availability.UNREACHABLE, false));
+        assertThat(voters(VoterPlan.next(three, candidates).orElseThrow())).containsExactlyInAnyOrder("1", "2");
+    }
+
+    @Test
+    void removesALostVoterBeforeAReachableOne() {
+        List<QuorumMember> three = planned(SINGLE, brokersUpTo(3));
+        List<Candidate> candidates = List.of(
+                candidate(1, "", true),
+                new Candidate("2", "host-2", "", Availability.REACHABLE, false),
+                candidate(3, "", false));
+        assertThat(voters(VoterPlan.next(three, candidates).orElseThrow())).containsExactlyInAnyOrder("1", "2");
+    }
+
+    @Test
     void demotesAVoterThatMayNotVote() {
         List<QuorumMember> three = planned(SINGLE, brokersUpTo(3));
         List<Candidate> candidates = List.of(

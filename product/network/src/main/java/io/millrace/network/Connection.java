@@ -258,9 +258,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        ByteBuf received = (ByteBuf) message;
-        listener.traffic().received(received.readableBytes());
-        reader.received(received);
+        listener.traffic().received(reader.received((ByteBuf) message));
         if (state instanceof Unidentified && !isProofAwaited(reader.buffered())) {
             identify(reader.buffered());
         }

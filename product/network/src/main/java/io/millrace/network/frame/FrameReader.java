@@ -42,6 +42,10 @@ public final class FrameReader {
 
     private int largeFrameBytes;
     private int nextProgressBytes;
+
+    /** Where the bytes of the present read start in its buffer. */
+    private int readStart;
+
     private boolean released;
 
     /** Whether the last frame was larger than a chunk. The next read is short then, because its bytes will probably have to be copied. */
@@ -78,6 +82,12 @@ public final class FrameReader {
 
     /** The buffer for the next read, retained for the caller, who passes it back to {@link #received}. */
     public ByteBuf readBuffer(ByteBufAllocator allocator) {
+        ByteBuf buffer = chooseBuffer(allocator);
+        readStart = buffer.writerIndex();
+        return buffer;
+    }
+
+    private ByteBuf chooseBuffer(ByteBufAllocator allocator) {
         if (released) {
             return allocator.directBuffer(RELEASED_READ_BYTES);
         }
@@ -104,9 +114,11 @@ public final class FrameReader {
         busy = full.readerIndex() >= CHUNK_BYTES / 2 && frameBytesMax >= CHUNK_BYTES;
     }
 
-    /** Takes back a {@link #readBuffer} after a read. */
-    public void received(ByteBuf readBuffer) {
+    /** Takes back a {@link #readBuffer} after a read. Returns the number of bytes that the read has added. */
+    public int received(ByteBuf readBuffer) {
+        int added = readBuffer.writerIndex() - readStart;
         readBuffer.release();
+        return added;
     }
 
     /** The received bytes that are not part of a returned frame. The reader keeps ownership. */

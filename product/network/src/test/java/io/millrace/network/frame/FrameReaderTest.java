@@ -312,7 +312,7 @@ class FrameReaderTest {
             ByteBuf target = reader.readBuffer(allocator);
             int count = Math.min(Math.min(max, target.writableBytes()), bytes.length - position);
             target.writeBytes(Arrays.copyOfRange(bytes, position, position + count));
-            reader.received(target);
+            assertThat(reader.received(target)).isEqualTo(count);
             position += count;
             return count > 0;
         }

@@ -28,6 +28,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -96,12 +97,12 @@ final class ClusterStatusCommand extends AdminCommand {
     }
 
     /** Says so if ACLs restrict nobody yet. A user who may not see the ACLs is restricted. */
-    private static String access(Admin admin) {
+    static String access(Admin admin) {
         try {
             return SuperUsers.areMissing(admin)
                     ? "Every client that can log in has full access: there are no ACLs yet ('millrace acl add').\n"
                     : "";
-        } catch (AuthorizationException | UnsupportedVersionException e) {
+        } catch (AuthorizationException | UnsupportedVersionException | SecurityDisabledException e) {
             return "";
         }
     }

@@ -7,11 +7,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
 import io.millrace.server.ProgramVersion;
+import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.Test;
 
@@ -27,6 +30,16 @@ class ClusterCommandsTest {
 
     private static ClusterDescription cluster(List<TopicPartition> offline) {
         return new ClusterDescription("id", List.of(LEADER, RUNNING, STOPPED, PENDING), 4, offline, List.of());
+    }
+
+    @Test
+    void statusAcceptsAnApacheKafkaWithoutAuthorizer() {
+        var kafka =
+                (Admin) Proxy.newProxyInstance(getClass().getClassLoader(), new Class<?>[] {Admin.class}, (_, _, _) -> {
+                    throw new SecurityDisabledException("No Authorizer is configured on the broker");
+                });
+
+        assertThat(ClusterStatusCommand.access(kafka)).isEmpty();
     }
 
     @Test

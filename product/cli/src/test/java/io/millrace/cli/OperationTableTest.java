@@ -8,6 +8,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.millrace.broker.admin.DiscardOperation;
+import io.millrace.broker.admin.PinOperation;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -243,6 +244,15 @@ class OperationTableTest {
                     .get();
         }
         assertThat(LINES).anyMatch(line -> line.contains("'OffsetCommit','resource':'group quiet','result':'ok'"));
+    }
+
+    @Test
+    void auditsAPinAndItsReleaseDifferently() {
+        administrator.call(PinOperation.TYPE, new PinOperation.Request("t", true));
+        administrator.call(PinOperation.TYPE, new PinOperation.Request("t", false));
+
+        assertThat(String.join("\n", LINES))
+                .contains("'PinTopic','resource':'topic t'", "'PinTopic','resource':'release of topic t'");
     }
 
     @Test

@@ -43,7 +43,7 @@ public record PinOperation(MetadataLog metadata) implements Operation<PinOperati
 
     @Override
     public List<String> audited(Request request) {
-        return List.of("topic " + request.topic());
+        return List.of((request.pinned() ? "topic " : "release of topic ") + request.topic());
     }
 
     @Override

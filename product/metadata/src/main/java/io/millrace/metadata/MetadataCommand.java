@@ -242,8 +242,12 @@ public sealed interface MetadataCommand {
      */
     record PartitionMove(Uuid topicId, int partition, int partitionEpoch, List<Integer> replicas) {}
 
-    /** Stores a plan for the controller. It replaces the waiting steps of a plan with the same purpose, and takes over its active ones. */
-    record RequestMoves(MovePlan plan) implements MetadataCommand {}
+    /**
+     * Stores a plan for the controller. It replaces the waiting steps of a plan with the same purpose, and takes over its active ones.
+     *
+     * @param appends whether it is a further part of that plan instead
+     */
+    record RequestMoves(MovePlan plan, boolean appends) implements MetadataCommand {}
 
     /** Starts the steps of a request below an index, and skips those that are no longer possible. */
     record AdvanceMoves(long requestId, int until) implements MetadataCommand {}

@@ -42,7 +42,8 @@ final class OperationTable {
         all.add(new FreeTopicOperation(log, settings.deleteTopics()));
         all.add(new GiveUpOperation(brokers.replication()));
         all.add(new MaintenanceOperation(log));
-        all.add(new MoveOperation(log));
+        all.add(new MoveOperation(log, false));
+        all.add(new MoveOperation(log, true));
         all.add(new PinOperation(log));
         all.add(new RegistryOperation(extensions.registry()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));

@@ -8,7 +8,7 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataCommand.RequestMoves;
@@ -17,6 +17,7 @@ import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.command.MoveRequestCommands;
 import io.millrace.metadata.repair.MoveKind;
 import io.millrace.metadata.repair.MovePlan;
+import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,25 +25,34 @@ import org.apache.kafka.common.acl.AclOperation;
 
 /**
  * Hands the plan of a drain or a rebalance to the controller. Below {@link FeatureLevel#REQUESTED_MOVES} the metadata cannot store it, so all
- * its moves start at once, at the rate of automatic moves.
+ * its moves start at once. Below {@link FeatureLevel#SELF_REPAIR} they are plain reassignments, without a throttle.
+ *
+ * @param appends whether the request is a further part of a plan
  */
-public record MoveOperation(MetadataLog metadata) implements Operation<MovePlan, Plans> {
-    public static final OperationType<MovePlan, Plans> TYPE =
+public record MoveOperation(MetadataLog metadata, boolean appends) implements Operation<MovePlan, Plans> {
+    private static final OperationType<MovePlan, Plans> TYPE =
             OperationType.json("RequestMoves", MovePlan.class, Plans.class);
+    private static final OperationType<MovePlan, Plans> APPEND =
+            OperationType.json("AppendMoves", MovePlan.class, Plans.class);
+
+    /** Sends a plan of any length. */
+    public static Plans send(OperationClient client, MovePlan plan) {
+        List<MovePlan> parts = plan.parts();
+        Plans latest = client.call(TYPE, parts.getFirst());
+        for (MovePlan part : parts.subList(1, parts.size())) {
+            latest = client.call(APPEND, part);
+        }
+        return latest;
+    }
 
     @Override
     public OperationType<MovePlan, Plans> type() {
-        return TYPE;
+        return appends ? APPEND : TYPE;
     }
 
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.SELF_REPAIR;
     }
 
     @Override
@@ -53,17 +63,26 @@ public record MoveOperation(MetadataLog metadata) implements Operation<MovePlan,
     @Override
     public CompletableFuture<Plans> run(OperationContext context, MovePlan plan) {
         ClusterImage image = CommandResults.latestImage(metadata).join();
-        MetadataCommand command = image.featureLevel() >= FeatureLevel.REQUESTED_MOVES
-                ? new RequestMoves(plan)
-                : MoveRequestCommands.start(image, MoveKind.BALANCE, plan);
+
         List<ReplicaTarget> targets = plan.steps().stream()
                 .map(step -> new ReplicaTarget(step.topic(), step.partition(), step.to()))
                 .toList();
         // A plan drops replicas only for lack of brokers, so the controller is to add them again later.
         List<ChangeConfigs> factors = ExplicitReplicationFactor.preserve(image, targets, _ -> false);
-        return context.submit(command)
+        return start(context, image, plan, targets)
                 .thenCompose(
                         _ -> Futures.allOf(factors.stream().map(context::submit).toList()))
                 .thenApply(_ -> Plans.of(metadata.image()));
+    }
+
+    private CompletableFuture<Void> start(
+            OperationContext context, ClusterImage image, MovePlan plan, List<ReplicaTarget> targets) {
+        if (image.featureLevel() >= FeatureLevel.REQUESTED_MOVES) {
+            return context.submit(new RequestMoves(plan, appends));
+        }
+        return image.featureLevel() >= FeatureLevel.SELF_REPAIR
+                ? context.submit(MoveRequestCommands.start(image, MoveKind.BALANCE, plan))
+                : context.submit(new AlterReassignments(targets, true))
+                        .thenCompose(_ -> context.submit(MoveRequestCommands.electPreferredLeaders(plan)));
     }
 }

@@ -90,21 +90,13 @@ abstract class ReassignmentCommand extends AdminCommand {
             }
         }
         printProgress("The cluster continues if you interrupt this command. --cancel stops the moves.");
-        boolean isComplete = true;
         // An empty plan takes over the active moves of an earlier one.
-        for (int from = 0; from == 0 || from < moves.size(); from += MovePlan.MAX_STEPS) {
-            var steps = moves.stream()
-                    .skip(from)
-                    .limit(MovePlan.MAX_STEPS)
-                    .map(ReplicaMove::toStep)
-                    .toList();
-            isComplete &= report(follow(operations, new MovePlan(broker, atOnce, rate, steps)));
-        }
-        return isComplete;
+        var steps = moves.stream().map(ReplicaMove::toStep).toList();
+        return report(follow(operations, new MovePlan(broker, atOnce, rate, steps)));
     }
 
     private Progress follow(OperationClient operations, MovePlan plan) {
-        Plans latest = operations.call(MoveOperation.TYPE, plan);
+        Plans latest = MoveOperation.send(operations, plan);
         while (latest.progress(plan.broker()).isRunning()) {
             printProgress(latest.progress(plan.broker()));
             ReassignmentRun.sleep();

@@ -35,6 +35,7 @@ import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignablePartition;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData.ReassignableTopic;
@@ -117,7 +118,9 @@ public record MovesPage(ConsoleView view) {
             throw new ConsoleException(
                     "No other broker can take the replicas of broker " + broker.id() + ". Add a broker first");
         }
-        if (request.flag("apply") && !broker.fenced()) {
+        boolean cordons = request.flag("apply") && !broker.fenced();
+        boolean wasCordoned = view.isCordoned(broker);
+        if (cordons) {
             cordon(broker, Optional.of("*"));
         }
         BrokerDrain drain = BrokerDrain.of(broker.id(), brokers(), movable());
@@ -128,7 +131,14 @@ public record MovesPage(ConsoleView view) {
         int staying = partitions(partition -> partition.targetReplicas().contains(broker.id()))
                         .size()
                 - moves.size();
-        return run(request, broker.id(), moves, _ -> "drain").put("staying", staying);
+        try {
+            return run(request, broker.id(), moves, _ -> "drain").put("staying", staying);
+        } catch (ApiException refusal) {
+            if (cordons && !wasCordoned) {
+                cordon(broker, Optional.empty());
+            }
+            throw refusal;
+        }
     }
 
     public JsonObject uncordon(ConsoleRequest request) throws ConsoleException, IOException {
@@ -171,10 +181,8 @@ public record MovesPage(ConsoleView view) {
             Function<ReplicaMove, @Nullable String> reason) {
         if (request.flag("apply")) {
             var steps = moves.stream().map(ReplicaMove::toStep).toList();
-            view.operations()
-                    .call(
-                            MoveOperation.TYPE,
-                            new MovePlan(broker, MovePlan.DEFAULT_AT_ONCE, MovePlan.DEFAULT_RATE, steps));
+            MoveOperation.send(
+                    view.operations(), new MovePlan(broker, MovePlan.DEFAULT_AT_ONCE, MovePlan.DEFAULT_RATE, steps));
         }
         List<JsonObject> rows = moves.stream()
                 .filter(move -> !isElection(move))

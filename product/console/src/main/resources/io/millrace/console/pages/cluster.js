@@ -119,6 +119,6 @@ function drain(broker) {
 
 /** @param {number} broker */
 function uncordon(broker) {
-  ask(`Uncordon broker ${broker}`, h('p', {}, 'It gets new replicas again. Rebalance to move existing ones to it.'),
+  ask(`Uncordon broker ${broker}`, h('p', {}, 'Its drain stops, and it gets new replicas again. Rebalance to move existing ones to it.'),
     'Uncordon', () => post('uncordon', { broker }));
 }

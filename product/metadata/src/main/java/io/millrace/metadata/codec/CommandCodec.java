@@ -139,7 +139,8 @@ public final class CommandCodec {
                 header(out, DELETE_DELEGATION_TOKENS).list(delete.ids(), out::string);
             case SetFeatureVersions set -> FeatureFields.write(header(out, SET_FEATURE_VERSIONS), set.versions());
             case MoveReplicas move -> RepairFields.write(header(out, MOVE_REPLICAS), move);
-            case RequestMoves request -> RepairFields.write(header(out, REQUEST_MOVES), request.plan());
+            case RequestMoves request ->
+                RepairFields.write(header(out, REQUEST_MOVES), request.plan()).bool(request.appends());
             case AdvanceMoves advance ->
                 header(out, ADVANCE_MOVES).int64(advance.requestId()).int32(advance.until());
             case EndMoves end -> header(out, END_MOVES).int64(end.requestId()).bool(end.cancelled());
@@ -217,7 +218,7 @@ public final class CommandCodec {
             case DELETE_DELEGATION_TOKENS -> new DeleteDelegationTokens(in.list(Integer.BYTES, in::string));
             case SET_FEATURE_VERSIONS -> new SetFeatureVersions(FeatureFields.read(in));
             case MOVE_REPLICAS -> RepairFields.moveReplicas(in);
-            case REQUEST_MOVES -> new RequestMoves(RepairFields.plan(in));
+            case REQUEST_MOVES -> new RequestMoves(RepairFields.plan(in), in.bool());
             case ADVANCE_MOVES -> new AdvanceMoves(in.int64(), in.int32());
             case END_MOVES -> new EndMoves(in.int64(), in.bool());
             case RECORD_OUTAGES -> new RecordOutages(RepairFields.outages(in));

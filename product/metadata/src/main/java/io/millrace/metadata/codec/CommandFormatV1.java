@@ -53,7 +53,7 @@ import io.millrace.metadata.FeatureLevelRange;
  * BeginRestorePoint      = no fields
  * KeepRestorePoints      = begun int64, [keptPoint] (see {@link ImageFormatV6})
  * RecordOrigin           = origin (see {@link ImageFormatV6})
- * RequestMoves           = plan (see {@link ImageFormatV7})
+ * RequestMoves           = plan (see {@link ImageFormatV7}), appends bool
  * AdvanceMoves           = requestId int64, until int32
  * EndMoves               = requestId int64, cancelled int8
  * AdoptTopic             = the fields of CreateTopic, firstNew int32, leaderEpoch int32, nextProducerId int64

@@ -49,9 +49,10 @@ public final class CommandProcessor {
                 case MetadataCommand.DeleteDelegationTokens delete -> AccessCommands.deleteTokens(image, delete);
                 case MetadataCommand.SetFeatureVersions set -> ClusterCommands.setFeatures(image, set);
                 case MetadataCommand.MoveReplicas move -> AutomaticMoveCommands.move(image, move);
-                case MetadataCommand.RequestMoves request -> MoveRequestCommands.request(image, request.plan());
+                case MetadataCommand.RequestMoves request ->
+                    MoveRequestCommands.request(image, request.plan(), request.appends());
                 case MetadataCommand.AdvanceMoves advance -> MoveRequestCommands.advance(image, advance);
-                case MetadataCommand.EndMoves end -> MoveRequestCommands.end(image, end);
+                case MetadataCommand.EndMoves end -> MoveRequestCommands.end(ImageBuilder.of(image), end);
                 case MetadataCommand.RecordOutages outages -> AutomaticMoveCommands.recordOutages(image, outages);
                 case MetadataCommand.SetMaintenance set -> BrokerCommands.setMaintenance(image, set);
                 case MetadataCommand.KeepDeletedTopic keep -> DeletedTopicCommands.keep(image, keep);

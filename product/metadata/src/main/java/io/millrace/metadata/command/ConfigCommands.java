@@ -46,6 +46,7 @@ final class ConfigCommands {
                 && command.changes().stream().anyMatch(ConfigCommands::addsSuperUsers)) {
             next.access(image.access().enforce());
         }
+        MoveRequestCommands.cancelUncordonedDrains(image, next);
         return next.done();
     }
 

@@ -5,9 +5,11 @@ import static io.millrace.metadata.PartitionChangeBuilder.without;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AdvanceMoves;
+import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.EndMoves;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.PartitionMove;
+import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
@@ -32,17 +34,29 @@ import org.apache.kafka.common.protocol.Errors;
 public final class MoveRequestCommands {
     private MoveRequestCommands() {}
 
-    static Applied request(ClusterImage image, MovePlan plan) {
+    static Applied request(ClusterImage image, MovePlan plan, boolean appends) {
         FeatureLevel.require(image, FeatureLevel.REQUESTED_MOVES);
         requireValid(image, plan);
         MoveRequest replaced = image.repair().requests().get(plan.broker());
-        List<Step> active = replaced == null ? List.of() : activeSteps(image, replaced);
+        List<Step> kept = replaced == null ? List.of() : activeSteps(image, replaced);
+        int started = kept.size();
+        if (appends) {
+            if (replaced == null || progress(image, replaced).state() == State.CANCELLED) {
+                throw new RefusedCommandException(
+                        Errors.NO_REASSIGNMENT_IN_PROGRESS, "Somebody has cancelled the moves");
+            }
+            kept = replaced.plan().steps();
+            started = replaced.started();
+        }
         Map<TopicPartition, Step> steps = new LinkedHashMap<>();
-        Stream.concat(active.stream(), plan.steps().stream())
+        Stream.concat(
+                        kept.stream(),
+                        plan.steps().stream()
+                                .filter(step -> partition(image, step).isPresent()))
                 .forEach(step -> steps.putIfAbsent(new TopicPartition(step.topic(), step.partition()), step));
         Optional<Progress> result = steps.isEmpty() ? Optional.of(Progress.NONE) : Optional.empty();
         MovePlan merged = plan.withSteps(List.copyOf(steps.values()));
-        return with(image, new MoveRequest(image.version() + 1, merged, active.size(), result))
+        return with(image, new MoveRequest(image.version() + 1, merged, started, result))
                 .done();
     }
 
@@ -60,7 +74,7 @@ public final class MoveRequestCommands {
             throw new RefusedCommandException(
                     Errors.INVALID_REQUEST,
                     "The plan has " + plan.steps().size() + " moves, but the limit is " + MovePlan.MAX_STEPS
-                            + ". Use 'millrace cluster', which splits it");
+                            + ". Send it in parts");
         }
     }
 
@@ -86,7 +100,18 @@ public final class MoveRequestCommands {
         return new MoveReplicas(kind, "moving replicas for the " + MovePlan.describe(plan.broker()), moves);
     }
 
-    static Applied end(ClusterImage image, EndMoves command) {
+    /** Commands before version 1.0 and Kafka's tools know no plans, and end a drain only by removing the cordon. */
+    static void cancelUncordonedDrains(ClusterImage before, ImageBuilder next) {
+        for (MoveRequest request : before.repair().runningRequests()) {
+            int broker = request.plan().broker();
+            if (CordonedLogDirs.areWildcard(before, broker) && !CordonedLogDirs.areWildcard(next.image(), broker)) {
+                end(next, new EndMoves(request.id(), true));
+            }
+        }
+    }
+
+    static Applied end(ImageBuilder next, EndMoves command) {
+        ClusterImage image = next.image();
         MoveRequest request = running(image, command.requestId());
         MovePlan plan = request.plan();
         Progress result = count(image, request, command.cancelled() ? State.CANCELLED : State.ENDED);
@@ -94,9 +119,18 @@ public final class MoveRequestCommands {
                 .map(step -> move(image, step, step.from()))
                 .toList();
         return AutomaticMoveCommands.move(
-                with(image, new MoveRequest(request.id(), plan.withSteps(List.of()), 0, Optional.of(result))),
+                next.repair(repair -> repair.withRequest(
+                        new MoveRequest(request.id(), plan.withSteps(List.of()), 0, Optional.of(result)))),
                 new MoveReplicas(
                         MoveKind.REQUESTED, "stopping the copies of the " + MovePlan.describe(plan.broker()), back));
+    }
+
+    public static ElectLeaders electPreferredLeaders(MovePlan plan) {
+        return new ElectLeaders(
+                false,
+                plan.steps().stream()
+                        .map(step -> new TopicPartitions(step.topic(), List.of(step.partition())))
+                        .toList());
     }
 
     public static Progress progress(ClusterImage image, MoveRequest request) {

@@ -7,9 +7,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdvanceMoves;
-import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.EndMoves;
-import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.command.MoveRequestCommands;
 import io.millrace.metadata.repair.MovePlan.Step;
@@ -54,7 +52,9 @@ final class RequestedMoves {
                 .filter(now -> awaitsRestart || now.hasReplacementsInSync() || ReplicaLayout.isCopying(image, now))
                 .count();
         if (request.started() == steps.size() && busy == 0) {
-            return Stream.of(electPreferredLeaders(steps), new EndMoves(request.id(), false));
+            return Stream.concat(
+                    request.plan().parts().stream().map(MoveRequestCommands::electPreferredLeaders),
+                    Stream.of(new EndMoves(request.id(), false)));
         }
         int starting = (int) steps.subList(request.started(), steps.size()).stream()
                 .limit(Math.max(0, request.plan().atOnce() - busy))
@@ -66,13 +66,5 @@ final class RequestedMoves {
     private boolean hasItsBrokers(ClusterImage image, Step step) {
         return activeBrokers.containsAll(without(step.to(), step.from()))
                 && partition(image, step).stream().allMatch(PartitionImage::hasLeader);
-    }
-
-    private static ElectLeaders electPreferredLeaders(List<Step> steps) {
-        return new ElectLeaders(
-                false,
-                steps.stream()
-                        .map(step -> new TopicPartitions(step.topic(), List.of(step.partition())))
-                        .toList());
     }
 }

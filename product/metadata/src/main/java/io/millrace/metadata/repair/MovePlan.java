@@ -1,6 +1,7 @@
 package io.millrace.metadata.repair;
 
 import java.util.List;
+import java.util.stream.Gatherers;
 
 /**
  * The moves of a drain or a rebalance, in their order.
@@ -16,8 +17,8 @@ public record MovePlan(int broker, int atOnce, long bytesPerSecond, List<Step> s
     /** Stands for the rate of automatic moves. */
     public static final long DEFAULT_RATE = Long.MAX_VALUE;
 
-    /** So many steps fit into one metadata command. */
-    public static final int MAX_STEPS = 10_000;
+    /** So many steps fit into one metadata command, and into one request on a small heap, even with the longest topic names. */
+    public static final int MAX_STEPS = 2_500;
 
     public MovePlan {
         steps = List.copyOf(steps);
@@ -36,6 +37,16 @@ public record MovePlan(int broker, int atOnce, long bytesPerSecond, List<Step> s
 
     public MovePlan withSteps(List<Step> newSteps) {
         return new MovePlan(broker, atOnce, bytesPerSecond, newSteps);
+    }
+
+    /** Splits the plan into one or more parts of at most {@link #MAX_STEPS}. */
+    public List<MovePlan> parts() {
+        return steps.isEmpty()
+                ? List.of(this)
+                : steps.stream()
+                        .gather(Gatherers.windowFixed(MAX_STEPS))
+                        .map(this::withSteps)
+                        .toList();
     }
 
     public static String describe(int broker) {

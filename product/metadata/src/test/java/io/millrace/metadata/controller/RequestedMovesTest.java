@@ -39,7 +39,7 @@ class RequestedMovesTest {
         var steps = IntStream.of(partitions)
                 .mapToObj(index -> new Step("t", index, FROM, TO, 10))
                 .toList();
-        cluster.apply(new RequestMoves(new MovePlan(0, atOnce, MovePlan.DEFAULT_RATE, steps)));
+        cluster.apply(new RequestMoves(new MovePlan(0, atOnce, MovePlan.DEFAULT_RATE, steps), false));
         cluster.run(2);
     }
 
@@ -150,6 +150,37 @@ class RequestedMovesTest {
     }
 
     @Test
+    void appendsEachPartOnceUnlessThePlanIsCancelled() {
+        var part = new RequestMoves(
+                new MovePlan(0, 1, 1, List.of(new Step("t", 2, FROM, TO, 10), new Step("unknown", 0, FROM, TO, 10))),
+                true);
+        request(1, 0, 1);
+        finish(0);
+        cluster.apply(part);
+        cluster.apply(part);
+        finish(1);
+        assertMoving(false, false, true);
+        assertProgress(State.RUNNING, 3, 2);
+
+        cluster.apply(new EndMoves(stored().id(), true));
+        assertThat(cluster.apply(part)).isInstanceOf(CommandResult.Refused.class);
+    }
+
+    @Test
+    void cancelsADrainWhenItsBrokerIsUncordoned() {
+        var drained = new ConfigResource(ConfigResource.Type.BROKER, "0");
+        request(1, 0, 1, 2);
+        cluster.apply(
+                new ChangeConfigs(List.of(new ConfigChange(drained, Map.of("cordoned.log.dirs", "*"), List.of()))));
+        finish(0);
+        cluster.apply(new ChangeConfigs(List.of(new ConfigChange(drained, Map.of(), List.of("cordoned.log.dirs")))));
+        cluster.run(2);
+
+        assertProgress(State.CANCELLED, 3, 1);
+        assertThat(cluster.partitions()).map(PartitionImage::replicas).containsExactly(TO, FROM, FROM);
+    }
+
+    @Test
     void endsWhenTheTopicIsDeleted() {
         request(1, 0, 1, 2);
         cluster.hasLoadReports = false;
@@ -166,7 +197,7 @@ class RequestedMovesTest {
                         new MovePlan(0, 0, 1, List.of()),
                         new MovePlan(0, 1, 0, List.of()),
                         new MovePlan(0, 1, 1, tooMany)))
-                .map(plan -> cluster.apply(new RequestMoves(plan)))
+                .map(plan -> cluster.apply(new RequestMoves(plan, false)))
                 .hasOnlyElementsOfType(CommandResult.Refused.class);
     }
 }

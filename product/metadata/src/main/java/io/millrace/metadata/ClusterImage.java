@@ -204,6 +204,11 @@ public record ClusterImage(
                 .isPresent();
     }
 
+    public boolean isActiveBroker(int brokerId) {
+        BrokerRegistration broker = brokers.get(brokerId);
+        return broker != null && broker.active();
+    }
+
     /** Chooses one broker for a task of the whole cluster. While the metadata changes, two may take themselves for it. */
     public boolean isLowestActiveBroker(int brokerId) {
         return brokers.values().stream()

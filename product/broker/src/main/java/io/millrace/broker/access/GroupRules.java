@@ -1,8 +1,8 @@
 package io.millrace.broker.access;
 
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ConsumerGroupDescribeRequestData;
@@ -72,20 +72,19 @@ final class GroupRules {
                         .setErrorCode(Errors.TOPIC_AUTHORIZATION_FAILED.code()));
     }
 
-    /** Removes the groups for which the client lacks a permission from the list, and returns them. */
-    static List<String> removeRefused(Caller caller, AclOperation operation, List<String> groups) {
-        List<String> refused = groups.stream()
-                .filter(group -> !caller.permitsGroup(operation, group))
-                .toList();
-        groups.removeAll(new HashSet<>(refused));
+    /** Returns the groups for which the client lacks a permission, and passes on the others. */
+    static List<String> removeRefused(
+            Caller caller, AclOperation operation, List<String> groups, Consumer<List<String>> setAllowed) {
+        List<String> allowed = new ArrayList<>();
+        List<String> refused = new ArrayList<>();
+        groups.forEach(group -> (caller.permitsGroup(operation, group) ? allowed : refused).add(group));
+        setAllowed.accept(allowed);
         return refused;
     }
 
     private static Restriction<ConsumerGroupDescribeResponseData> describeConsumerGroups(
             Caller caller, ConsumerGroupDescribeRequestData request) {
-        List<String> allowed = new ArrayList<>(request.groupIds());
-        List<String> refused = removeRefused(caller, AclOperation.DESCRIBE, allowed);
-        request.setGroupIds(allowed);
+        List<String> refused = removeRefused(caller, AclOperation.DESCRIBE, request.groupIds(), request::setGroupIds);
         return Restriction.complete(response -> {
             List<ConsumerGroupDescribeResponseData.DescribedGroup> groups = new ArrayList<>();
             response.groups().forEach(group -> groups.add(visible(caller, group)));
@@ -115,9 +114,7 @@ final class GroupRules {
     }
 
     private static Restriction<DescribeGroupsResponseData> describe(Caller caller, DescribeGroupsRequestData request) {
-        List<String> allowed = new ArrayList<>(request.groups());
-        List<String> refused = removeRefused(caller, AclOperation.DESCRIBE, allowed);
-        request.setGroups(allowed);
+        List<String> refused = removeRefused(caller, AclOperation.DESCRIBE, request.groups(), request::setGroups);
         return Restriction.complete(response -> {
             List<DescribeGroupsResponseData.DescribedGroup> groups = new ArrayList<>(response.groups());
             groups.forEach(group -> group.setAuthorizedOperations(
@@ -136,9 +133,8 @@ final class GroupRules {
     }
 
     private static Restriction<DeleteGroupsResponseData> delete(Caller caller, DeleteGroupsRequestData request) {
-        List<String> allowed = new ArrayList<>(request.groupsNames());
-        List<String> refused = removeRefused(caller, AclOperation.DELETE, allowed);
-        request.setGroupsNames(allowed);
+        List<String> refused =
+                removeRefused(caller, AclOperation.DELETE, request.groupsNames(), request::setGroupsNames);
         return Restriction.complete(response -> refused.stream()
                 .distinct()
                 .forEach(id -> response.results()

@@ -66,9 +66,8 @@ final class ShareRules {
 
     private static Restriction<ShareGroupDescribeResponseData> describe(
             Caller caller, ShareGroupDescribeRequestData request) {
-        List<String> allowed = new ArrayList<>(request.groupIds());
-        List<String> refused = GroupRules.removeRefused(caller, AclOperation.DESCRIBE, allowed);
-        request.setGroupIds(allowed);
+        List<String> refused =
+                GroupRules.removeRefused(caller, AclOperation.DESCRIBE, request.groupIds(), request::setGroupIds);
         return Restriction.complete(response -> {
             List<DescribedGroup> groups = new ArrayList<>();
             response.groups().forEach(group -> groups.add(visible(caller, group)));

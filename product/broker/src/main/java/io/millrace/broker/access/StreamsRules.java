@@ -55,9 +55,8 @@ final class StreamsRules {
 
     private static Restriction<StreamsGroupDescribeResponseData> describe(
             Caller caller, StreamsGroupDescribeRequestData request) {
-        List<String> allowed = new ArrayList<>(request.groupIds());
-        List<String> refused = GroupRules.removeRefused(caller, AclOperation.DESCRIBE, allowed);
-        request.setGroupIds(allowed);
+        List<String> refused =
+                GroupRules.removeRefused(caller, AclOperation.DESCRIBE, request.groupIds(), request::setGroupIds);
         return Restriction.complete(response -> {
             List<DescribedGroup> groups = new ArrayList<>();
             response.groups().forEach(group -> groups.add(visible(caller, group)));

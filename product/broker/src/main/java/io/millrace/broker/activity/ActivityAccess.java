@@ -26,7 +26,7 @@ final class ActivityAccess {
                     context.requireOnGroup(AclOperation.DESCRIBE, name);
                 }
             }
-            case UNKNOWN, CLIENTS, BALANCE, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY, STORE ->
+            case UNKNOWN, CLIENTS, BALANCE, DISKS, BROKERS, TRAFFIC, REPAIR, MEMORY, STORE, LOST_OBJECTS, FILES ->
                 access.requireOnCluster(AclOperation.DESCRIBE);
             case DAMAGE -> {
                 // As in Kafka, the permission to describe the cluster reveals the state of all replicas.
@@ -35,7 +35,6 @@ final class ActivityAccess {
                 }
             }
             case SUSPECT -> requireOnTopic(context, AclOperation.READ, BrokerDamage.topicOf(name));
-            case LOST_OBJECTS, FILES -> access.requireOnCluster(AclOperation.DESCRIBE);
             case CHANGES -> {
                 access.requireOnCluster(AclOperation.DESCRIBE);
                 access.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);

@@ -23,7 +23,7 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
 
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
-        if (before.version() == 0 || !isRecorder(after)) {
+        if (before.version() == 0 || !after.isLowestActiveBroker(brokerId)) {
             return;
         }
         for (String topic : delta.topics()) {
@@ -50,14 +50,6 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
         return image.topic(name)
                 .filter(topic -> image.deleted().deletionsOf(topic.id()).isEmpty())
                 .isPresent();
-    }
-
-    private boolean isRecorder(ClusterImage image) {
-        int lowest = Integer.MAX_VALUE;
-        for (BrokerRegistration broker : image.brokers().values()) {
-            lowest = broker.active() ? Math.min(lowest, broker.id()) : lowest;
-        }
-        return lowest == brokerId;
     }
 
     private static String state(@Nullable BrokerRegistration broker) {

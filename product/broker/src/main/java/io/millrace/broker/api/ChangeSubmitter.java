@@ -10,8 +10,6 @@ import org.apache.kafka.common.requests.ApiError;
  * files, which a metadata command must not.
  */
 public interface ChangeSubmitter {
-    /** These requests have no timeout of their own. */
-    long TIMEOUT_MS = 30_000;
 
     /** @param validateOnly whether the change is only checked */
     CompletableFuture<ApiError> submit(RequestContext context, MetadataCommand change, boolean validateOnly);
@@ -20,6 +18,6 @@ public interface ChangeSubmitter {
     static ChangeSubmitter to(MetadataLog metadata) {
         return (_, change, validateOnly) -> validateOnly
                 ? CompletableFuture.completedFuture(ApiError.NONE)
-                : CommandResults.submit(metadata, change, TIMEOUT_MS);
+                : CommandResults.submit(metadata, change);
     }
 }

@@ -17,6 +17,7 @@ public final class CommandResults {
     /** The command is executed in any case, so clients that request no or a very short timeout still get its result. */
     private static final long TIMEOUT_MS_MIN = 1_000;
 
+    private static final long TIMEOUT_MS = 30_000;
     private static final long LATEST_IMAGE_TIMEOUT_MS = 5_000;
 
     private CommandResults() {}
@@ -28,6 +29,11 @@ public final class CommandResults {
      */
     public static CompletableFuture<ApiError> submit(MetadataLog metadata, MetadataCommand command, long timeoutMs) {
         return submitForResult(metadata, command, timeoutMs).thenApply(CommandResults::toError);
+    }
+
+    /** Submits the command of a request that has no timeout of its own. */
+    public static CompletableFuture<ApiError> submit(MetadataLog metadata, MetadataCommand command) {
+        return submit(metadata, command, TIMEOUT_MS);
     }
 
     /** Like {@link #submit}, but returns the full result of the command. */

@@ -37,24 +37,11 @@ import org.slf4j.LoggerFactory;
 /**
  * Startup of a cluster member: joins a cluster, or returns to it. Owned by one thread, which blocks without a time
  * limit.
+ *
+ * @param address HOST:PORT where other brokers reach this one
  */
-final class ClusterBootstrap {
+record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, String address) {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
-
-    private final NodeSettings settings;
-    private final PeerConnectionRouter router;
-    private final String address;
-
-    /** @param address HOST:PORT where other brokers reach this one */
-    ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, String address) {
-        this.settings = settings;
-        this.router = router;
-        this.address = address;
-    }
-
-    String address() {
-        return address;
-    }
 
     /**
      * Joins the cluster of the configured brokers and returns the identity that it assigns. The result is empty if this

@@ -1,7 +1,6 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.cluster.join.StartupWait;
-import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.ratis.QuorumMembership;
@@ -12,7 +11,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * Controlled shutdown of a cluster member: other brokers take over its partitions and, if it is the controller, that
  * role. Each step has a time limit. If nobody can take over, the broker stops all the same.
  */
-final class ControlledShutdown {
+record ControlledShutdown(
+        int brokerId, MetadataLog metadata, QuorumMembership membership, BrokerHeartbeats heartbeats) {
     private static final Logger LOG = LoggerFactory.getLogger(ControlledShutdown.class);
     /** Well below the time after which supervisors usually kill a process. */
     private static final Duration PARTITIONS_MAX = Duration.ofSeconds(15);
@@ -35,18 +34,6 @@ final class ControlledShutdown {
 
     private static final Duration CONTROLLER_MAX = Duration.ofSeconds(5);
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(50);
-
-    private final int brokerId;
-    private final MetadataLog metadata;
-    private final QuorumMembership membership;
-    private final BrokerHeartbeats heartbeats;
-
-    ControlledShutdown(int brokerId, MetadataLog metadata, QuorumMembership membership, BrokerHeartbeats heartbeats) {
-        this.brokerId = brokerId;
-        this.metadata = metadata;
-        this.membership = membership;
-        this.heartbeats = heartbeats;
-    }
 
     void run() {
         try {
@@ -145,16 +132,11 @@ final class ControlledShutdown {
     private boolean isNeededByOtherBroker() throws IOException {
         ClusterImage image = metadata.image();
         boolean otherRuns = image.members().values().stream()
-                .filter(other -> other.id() != brokerId && isActive(image, other.id()))
+                .filter(other -> other.id() != brokerId && image.isActiveBroker(other.id()))
                 .anyMatch(other -> membership
                         .refusedSince(RatisSettings.peerId(other.id(), other.directory()))
                         .isEmpty());
-        return otherRuns && (isActive(image, brokerId) || membership.mayHaveSeveralVoters());
-    }
-
-    private static boolean isActive(ClusterImage image, int id) {
-        @Nullable BrokerRegistration broker = image.brokers().get(id);
-        return broker != null && broker.active();
+        return otherRuns && (image.isActiveBroker(brokerId) || membership.mayHaveSeveralVoters());
     }
 
     private boolean isOneOfTwoVoters() throws IOException {
@@ -164,7 +146,7 @@ final class ControlledShutdown {
 
     private List<String> voters() throws IOException {
         return membership.members().stream()
-                .filter(member -> member.role() == QuorumMember.Role.VOTER)
+                .filter(QuorumMember::isVoter)
                 .map(QuorumMember::peer)
                 .toList();
     }

@@ -1,6 +1,5 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.ratis.QuorumMembership;
@@ -9,7 +8,6 @@ import io.millrace.metadata.ratis.state.QuorumMember;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 
 /** Transfers the role of the active controller to another broker. */
 interface ControllerTransfer {
@@ -32,12 +30,12 @@ interface ControllerTransfer {
             @Override
             public List<String> successors(ClusterImage image) throws IOException {
                 return membership.members().stream()
-                        .filter(member -> member.role() == QuorumMember.Role.VOTER)
+                        .filter(QuorumMember::isVoter)
                         .map(QuorumMember::peer)
                         .filter(peer -> image.members().values().stream()
                                 .anyMatch(broker -> broker.id() != brokerId
                                         && isPeer(broker, peer)
-                                        && isUnfenced(image, broker.id())))
+                                        && image.isActiveBroker(broker.id())))
                         .toList();
             }
 
@@ -50,10 +48,5 @@ interface ControllerTransfer {
 
     private static boolean isPeer(ClusterMember broker, String peer) {
         return RatisSettings.peerId(broker.id(), broker.directory()).equals(peer);
-    }
-
-    private static boolean isUnfenced(ClusterImage image, int brokerId) {
-        @Nullable BrokerRegistration broker = image.brokers().get(brokerId);
-        return broker != null && broker.active();
     }
 }

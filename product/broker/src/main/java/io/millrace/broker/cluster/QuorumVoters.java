@@ -168,8 +168,7 @@ final class QuorumVoters {
     /** Of two brokers, one that stops is replaced immediately: the other one cannot commit anything without it. */
     private boolean isToBeReplaced(int brokerId, ClusterImage image, long nowNanos) {
         if (hasTwoBrokers(image)) {
-            @Nullable BrokerRegistration broker = image.brokers().get(brokerId);
-            return broker == null || !broker.active();
+            return !image.isActiveBroker(brokerId);
         }
         @Nullable Long since = fencedSince.get(brokerId);
         return since != null && nowNanos - since >= REPLACE_AFTER_NANOS;

@@ -1,6 +1,5 @@
 package io.millrace.broker.operation;
 
-import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.protocol.operation.OperationCall;
@@ -48,12 +47,11 @@ public record OperationContext(
 
     /** Submits a metadata command. The future fails if it is refused. */
     public CompletableFuture<Void> submit(MetadataCommand command) {
-        return CommandResults.submit(dispatcher.metadata(), command, ChangeSubmitter.TIMEOUT_MS)
-                .thenAccept(error -> {
-                    if (error.isFailure()) {
-                        throw error.exception();
-                    }
-                });
+        return CommandResults.submit(dispatcher.metadata(), command).thenAccept(error -> {
+            if (error.isFailure()) {
+                throw error.exception();
+            }
+        });
     }
 
     /** Adds a line to {@code millrace cluster changes}. Returns the response of an operation that has nothing else to tell. */

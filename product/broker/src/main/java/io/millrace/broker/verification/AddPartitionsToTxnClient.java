@@ -19,11 +19,10 @@ import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTopic;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData.AddPartitionsToTxnTransaction;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnPartitionResult;
 import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnResult;
-import org.apache.kafka.common.message.AddPartitionsToTxnResponseData.AddPartitionsToTxnTopicResult;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AddPartitionsToTxnResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -197,15 +196,9 @@ final class AddPartitionsToTxnClient {
     private static Map<String, Map<TopicPartition, Errors>> results(AddPartitionsToTxnResponseData response) {
         Map<String, Map<TopicPartition, Errors>> results = new HashMap<>();
         for (AddPartitionsToTxnResult transaction : response.resultsByTransaction()) {
-            Map<TopicPartition, Errors> partitions = new HashMap<>();
-            for (AddPartitionsToTxnTopicResult topic : transaction.topicResults()) {
-                for (AddPartitionsToTxnPartitionResult partition : topic.resultsByPartition()) {
-                    partitions.put(
-                            new TopicPartition(topic.name(), partition.partitionIndex()),
-                            Errors.forCode(partition.partitionErrorCode()));
-                }
-            }
-            results.put(transaction.transactionalId(), partitions);
+            results.put(
+                    transaction.transactionalId(),
+                    AddPartitionsToTxnResponse.errorsForTransaction(transaction.topicResults()));
         }
         return results;
     }

@@ -34,11 +34,7 @@ final class AclRemoveCommand extends AdminCommand {
             throw new CliException(ExitCode.NOT_FOUND, "No ACL matches: 'millrace acl list' shows those there are.");
         }
         for (AclBinding acl : AclText.sorted(removed)) {
-            if (json) {
-                printJson(AclText.json(acl));
-            } else {
-                print("Removed " + AclText.line(acl) + "\n");
-            }
+            printTextOrJson("Removed " + AclText.line(acl) + "\n", AclText.json(acl));
         }
     }
 }

@@ -37,7 +37,6 @@ final class BenchProduceCommand extends Measurement {
     @Option(
             names = "--acks",
             paramLabel = "ACKS",
-            defaultValue = "all",
             description = "all, 1 or 0, as in 'millrace produce'. Default: ${DEFAULT-VALUE}.")
     String acks = "all";
 
@@ -51,7 +50,6 @@ final class BenchProduceCommand extends Measurement {
     @Option(
             names = "--compression",
             paramLabel = "TYPE",
-            defaultValue = "none",
             description = "none, gzip, snappy, lz4 or zstd. The values are random. Default: ${DEFAULT-VALUE}.")
     String compression = "none";
 

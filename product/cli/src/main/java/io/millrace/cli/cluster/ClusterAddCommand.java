@@ -26,11 +26,7 @@ final class ClusterAddCommand extends AdminCommand {
         Collection<Node> brokers = await(admin.describeCluster().nodes());
         SecurityProtocol protocol = client.securityProtocol();
         String command = startCommand(brokers, isTls(protocol));
-        if (json) {
-            printJson(JsonText.object("command", command));
-        } else {
-            print(instructions(command, brokers, protocol));
-        }
+        printTextOrJson(instructions(command, brokers, protocol), JsonText.object("command", command));
     }
 
     /** The command without data directory and address, which depend on the new machine. */

@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.cli.command.AdminCommand.PARTITION_ORDER;
+import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import java.util.ArrayList;
@@ -12,7 +14,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.DescribeClusterResult;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
@@ -66,9 +67,7 @@ record ClusterDescription(
 
     /** All topics, with internal ones. */
     static Collection<TopicDescription> topics(Admin admin) {
-        var names = await(
-                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        return await(admin.describeTopics(names).allTopicNames()).values();
+        return await(admin.describeTopics(allTopicNames(admin)).allTopicNames()).values();
     }
 
     static ClusterDescription of(
@@ -95,8 +94,8 @@ record ClusterDescription(
                 }
             }
         }
-        offline.sort(PartitionNames.order());
-        underReplicated.sort(PartitionNames.order());
+        offline.sort(PARTITION_ORDER);
+        underReplicated.sort(PARTITION_ORDER);
         List<Broker> brokers = nodes.stream()
                 .sorted(Comparator.comparingInt(Node::id))
                 .map(node -> new Broker(

@@ -1,6 +1,9 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.cli.command.AdminCommand.allBrokers;
+import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
+import static io.millrace.cli.command.AdminCommand.describePartitions;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
@@ -17,14 +20,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.LogDirDescription;
 import org.apache.kafka.clients.admin.PartitionReassignment;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,12 +43,9 @@ record ClusterLayout(
         Set<TopicPartition> leaderless,
         Map<TopicPartition, Integer> leadersInSync) {
     static ClusterLayout of(Admin admin) {
-        List<Node> nodes =
-                await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
-                                .nodes())
-                        .stream()
-                        .sorted(Comparator.comparingInt(Node::id))
-                        .toList();
+        List<Node> nodes = allBrokers(admin).stream()
+                .sorted(Comparator.comparingInt(Node::id))
+                .toList();
         Map<Integer, List<LogDirDescription>> directories = logDirectories(admin, nodes);
         List<UsableBroker> brokers = nodes.stream()
                 .map(node -> new UsableBroker(
@@ -61,26 +58,21 @@ record ClusterLayout(
         Map<TopicPartition, Long> sizes = sizes(directories.values());
         Set<TopicPartition> leaderless = new HashSet<>();
         Map<TopicPartition, Integer> leadersInSync = new HashMap<>();
-        List<TopicDescription> topics = new ArrayList<>(ClusterDescription.topics(admin));
-        topics.sort(Comparator.comparing(TopicDescription::name));
         List<PlacedPartition> partitions = new ArrayList<>();
-        for (TopicDescription topic : topics) {
-            for (TopicPartitionInfo info : topic.partitions()) {
-                var partition = new TopicPartition(topic.name(), info.partition());
-                if (StalledReassignments.isLeaderless(info)) {
-                    leaderless.add(partition);
-                } else if (info.isr().size() == info.replicas().size()) {
-                    leadersInSync.put(partition, info.leader().id());
-                }
-                if (!reassignments.containsKey(partition)) {
-                    partitions.add(new PlacedPartition(
-                            topic.name(),
-                            info.partition(),
-                            info.replicas().stream().map(Node::id).toList(),
-                            sizes.getOrDefault(partition, 0L)));
-                }
+        describePartitions(admin, allTopicNames(admin)).forEach((partition, info) -> {
+            if (StalledReassignments.isLeaderless(info)) {
+                leaderless.add(partition);
+            } else if (info.isr().size() == info.replicas().size()) {
+                leadersInSync.put(partition, info.leader().id());
             }
-        }
+            if (!reassignments.containsKey(partition)) {
+                partitions.add(new PlacedPartition(
+                        partition.topic(),
+                        info.partition(),
+                        info.replicas().stream().map(Node::id).toList(),
+                        sizes.getOrDefault(partition, 0L)));
+            }
+        });
         return new ClusterLayout(brokers, partitions, reassignments, leaderless, leadersInSync);
     }
 

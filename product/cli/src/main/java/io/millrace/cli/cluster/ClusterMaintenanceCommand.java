@@ -3,14 +3,11 @@ package io.millrace.cli.cluster;
 import io.millrace.broker.admin.MaintenanceOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.QuorumInfo;
-import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.apache.kafka.common.utils.Time;
 import picocli.CommandLine.Command;
@@ -99,16 +96,10 @@ final class ClusterMaintenanceCommand extends AdminCommand {
     private Roles roles(Admin admin) {
         QuorumInfo quorum = await(admin.describeMetadataQuorum().quorumInfo());
         boolean isController = quorum.leaderId() == broker;
-        boolean canHandOver = isController && quorum.voters().size() > 1;
-        List<TopicPartition> leads = new ArrayList<>();
-        for (TopicDescription topic : ClusterDescription.topics(admin)) {
-            for (TopicPartitionInfo partition : topic.partitions()) {
-                if (partition.leader() != null && partition.leader().id() == broker) {
-                    leads.add(new TopicPartition(topic.name(), partition.partition()));
-                    canHandOver |= partition.isr().size() > 1;
-                }
-            }
-        }
-        return new Roles(leads, isController, canHandOver);
+        var led = describePartitions(admin, allTopicNames(admin));
+        led.values().removeIf(info -> info.leader() == null || info.leader().id() != broker);
+        boolean canHandOver = (isController && quorum.voters().size() > 1)
+                || led.values().stream().anyMatch(info -> info.isr().size() > 1);
+        return new Roles(List.copyOf(led.keySet()), isController, canHandOver);
     }
 }

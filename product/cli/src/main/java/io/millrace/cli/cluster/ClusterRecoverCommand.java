@@ -61,11 +61,7 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
             if (execute) {
                 recovery.recover();
             }
-            if (json) {
-                printJson(toJson(recovery, plan));
-            } else {
-                print(text(recovery, plan));
-            }
+            printTextOrJson(text(recovery, plan), toJson(recovery, plan));
             return ExitCode.DONE;
         } catch (IOException e) {
             throw CliException.failed(

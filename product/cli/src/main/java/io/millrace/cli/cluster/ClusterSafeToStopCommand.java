@@ -98,8 +98,7 @@ final class ClusterSafeToStopCommand extends ResultCommand {
             }
             if (!cause.equals(shown)) {
                 shown = cause;
-                err().println("Waiting. " + cause);
-                err().flush();
+                printStatus("Waiting. " + cause);
             }
             Time.SYSTEM.sleep(POLL_MS);
         }

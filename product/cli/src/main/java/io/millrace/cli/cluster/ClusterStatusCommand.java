@@ -70,8 +70,7 @@ final class ClusterStatusCommand extends AdminCommand {
 
     /** Brokers in maintenance, and repairs. Apache Kafka and older brokers have neither. */
     private static List<RepairRow> repairs(Admin admin) {
-        return ActivityClient.find(admin, Subject.REPAIR, "", RepairRow.class).stream()
-                .flatMap(report -> report.rows().stream())
+        return ActivityClient.rows(admin, Subject.REPAIR, "", RepairRow.class)
                 .filter(row -> !row.kind().equals(RepairRow.HINT))
                 .toList();
     }

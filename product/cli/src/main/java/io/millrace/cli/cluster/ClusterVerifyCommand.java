@@ -8,12 +8,12 @@ import io.millrace.broker.activity.VerifyOperation.Target;
 import io.millrace.broker.activity.VerifyRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ThreadLocalRandom;
@@ -151,12 +151,10 @@ final class ClusterVerifyCommand extends AdminCommand {
                 "The broker cannot check its logs on request: it is Apache Kafka, or an older Millrace. 'millrace log verify' checks the files on its machine.");
     }
 
-    /** Progress goes to stderr, where it does not disturb JSON. */
     private void pause(String progress) {
         if (System.nanoTime() - progressNanos >= PROGRESS_NANOS) {
             progressNanos = System.nanoTime();
-            err().println(progress);
-            err().flush();
+            printStatus(progress);
         }
         try {
             Thread.sleep(pollMs);
@@ -198,8 +196,7 @@ final class ClusterVerifyCommand extends AdminCommand {
     }
 
     private void printJson(String type, Record row) {
-        Map<String, @Nullable Object> object = new LinkedHashMap<>();
-        object.put("type", type);
+        Map<String, @Nullable Object> object = JsonText.object("type", type);
         object.putAll(RecordJson.fields(row));
         printJson(object);
     }

@@ -1,7 +1,8 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.cli.command.AdminCommand.PARTITION_ORDER;
+
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -11,14 +12,10 @@ final class PartitionNames {
 
     private PartitionNames() {}
 
-    static Comparator<TopicPartition> order() {
-        return Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
-    }
-
     /** The number of partitions and the first names: "12 partitions (orders-0, orders-1, ...)". */
     static String summary(Collection<TopicPartition> partitions) {
         String names = partitions.stream()
-                .sorted(order())
+                .sorted(PARTITION_ORDER)
                 .limit(MAX_NAMED)
                 .map(TopicPartition::toString)
                 .collect(Collectors.joining(", "));

@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.metadata.balance.ReplicaMove;
@@ -17,7 +18,6 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -137,9 +137,7 @@ final class ReassignmentThrottle implements AutoCloseable {
     }
 
     private static Map<ConfigResource, Config> topicConfigs(Admin admin) {
-        var topics = await(admin.listTopics(new ListTopicsOptions().listInternal(true))
-                        .names())
-                .stream()
+        var topics = allTopicNames(admin).stream()
                 .map(topic -> new ConfigResource(ConfigResource.Type.TOPIC, topic))
                 .toList();
         return await(admin.describeConfigs(topics).all());

@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.cli.command.AdminCommand.allBrokers;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.cli.report.AdminFacts;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
@@ -23,8 +23,7 @@ final class StopCheck {
 
     /** @throws CliException if there is no such broker */
     static List<StopObstacle> obstacles(Admin admin, int brokerId) {
-        Collection<Node> nodes = await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
-                .nodes());
+        Collection<Node> nodes = allBrokers(admin);
         if (nodes.stream().noneMatch(node -> node.id() == brokerId)) {
             throw ClusterLayout.brokerNotFound(brokerId);
         }

@@ -1,5 +1,7 @@
 package io.millrace.cli.cluster;
 
+import static io.millrace.cli.command.AdminCommand.PARTITION_ORDER;
+
 import io.millrace.broker.verdict.DescribedMinInSync;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -73,7 +75,7 @@ record StopObstacle(String reason, boolean isTemporary, List<TopicPartition> par
         harmed.forEach((harm, partitions) -> obstacles.add(new StopObstacle(
                 harm.reason,
                 harm.isTemporary,
-                partitions.stream().sorted(PartitionNames.order()).toList(),
+                partitions.stream().sorted(PARTITION_ORDER).toList(),
                 harm.text.replace("%s", PartitionNames.summary(partitions)))));
         return obstacles;
     }

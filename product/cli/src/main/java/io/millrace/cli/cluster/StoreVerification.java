@@ -26,8 +26,7 @@ import org.jspecify.annotations.Nullable;
 record StoreVerification(List<VerifyRow> brokers, ActivityReport<ObjectLoss> losses) {
     /** @param check runs a check on all brokers to its end */
     static StoreVerification run(Admin admin, String topic, boolean downloads, Function<Target, VerifyProgress> check) {
-        boolean hasStore = ActivityClient.find(admin, Subject.STORE, "", StoreRow.class).stream()
-                .flatMap(report -> report.rows().stream())
+        boolean hasStore = ActivityClient.rows(admin, Subject.STORE, "", StoreRow.class)
                 .anyMatch(row -> !row.url().isEmpty());
         if (!hasStore) {
             return new StoreVerification(List.of(), new ActivityReport<>(List.of(), List.of(), false));

@@ -5,11 +5,20 @@ import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.security.acl.Principals;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
@@ -17,6 +26,9 @@ import picocli.CommandLine.Mixin;
 
 /** A command that sends requests to the cluster through Kafka's admin client. */
 public abstract class AdminCommand extends ResultCommand {
+    public static final Comparator<TopicPartition> PARTITION_ORDER =
+            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
+
     @Mixin
     protected ClientOptions client = new ClientOptions();
 
@@ -34,13 +46,12 @@ public abstract class AdminCommand extends ResultCommand {
     /** Warns of topic configurations that Millrace accepts and ignores. The warning goes to stderr, where it does not disturb JSON. */
     protected final void warnOfKeysWithoutEffect(Set<String> configKeys) {
         KeysWithoutEffect.warning(KeysWithoutEffect.among(ConfigResource.Type.TOPIC, configKeys))
-                .ifPresent(warning -> err().println("millrace: " + warning));
+                .ifPresent(this::warn);
     }
 
     /** Warns of a principal that brokers accept, as in Kafka, although it probably matches no client. */
     protected final void warnOfUnusedPrincipal(String principal) {
-        Principals.warning(principal)
-                .ifPresent(warning -> err().println("millrace: " + warning + " Name each user instead."));
+        Principals.warning(principal).ifPresent(warning -> warn(warning + " Name each user instead."));
     }
 
     /** Returns the client for Millrace's own operations. */
@@ -70,6 +81,29 @@ public abstract class AdminCommand extends ResultCommand {
     /** Waits for the response to a request about one topic, and tells the user if the topic does not exist. */
     public static <T> T awaitTopic(String topic, @Nullable KafkaFuture<T> future) {
         return await(future, UnknownTopicOrPartitionException.class, CliException.topicNotFound(topic));
+    }
+
+    /** All brokers, including fenced ones. */
+    public static Collection<Node> allBrokers(Admin admin) {
+        return await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
+                .nodes());
+    }
+
+    /** The names of all topics, including internal ones. */
+    public static Set<String> allTopicNames(Admin admin) {
+        return await(
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
+    }
+
+    /** Describes each partition of these topics. */
+    public static Map<TopicPartition, TopicPartitionInfo> describePartitions(Admin admin, Collection<String> topics) {
+        Map<TopicPartition, TopicPartitionInfo> partitions = new TreeMap<>(PARTITION_ORDER);
+        for (TopicDescription topic :
+                await(admin.describeTopics(topics).allTopicNames()).values()) {
+            topic.partitions()
+                    .forEach(info -> partitions.put(new TopicPartition(topic.name(), info.partition()), info));
+        }
+        return partitions;
     }
 
     /** Fails if the topic does not exist. */

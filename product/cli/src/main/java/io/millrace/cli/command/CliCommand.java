@@ -40,4 +40,14 @@ public abstract class CliCommand implements Callable<Integer> {
     protected final PrintWriter err() {
         return commandLine().getErr();
     }
+
+    /** Prints a line to stderr, where it does not disturb the result. */
+    protected final void printStatus(String line) {
+        err().println(line);
+        err().flush();
+    }
+
+    protected final void warn(String message) {
+        printStatus("millrace: " + message);
+    }
 }

@@ -16,10 +16,14 @@ public abstract class ResultCommand extends CliCommand {
      * @param fields of the object: name, value, name, value...
      */
     protected final void printResult(String line, @Nullable Object... fields) {
+        printTextOrJson(line + '\n', JsonText.object(fields));
+    }
+
+    protected final void printTextOrJson(String text, Map<String, @Nullable Object> object) {
         if (json) {
-            printJson(JsonText.object(fields));
+            printJson(object);
         } else {
-            print(line + '\n');
+            print(text);
         }
     }
 

@@ -42,8 +42,7 @@ final class ContextUseCommand extends ResultCommand {
         printResult(none ? "Commands now use no context." : "Commands now use context " + name + '.', "context", name);
         Stream.of("MILLRACE_CONTEXT", "MILLRACE_BOOTSTRAP", "MILLRACE_CLIENT_CONFIG")
                 .filter(System.getenv()::containsKey)
-                .forEach(variable ->
-                        err().println("millrace: " + variable + " takes precedence in this shell. Unset it."));
+                .forEach(variable -> warn(variable + " takes precedence in this shell. Unset it."));
         return ExitCode.DONE;
     }
 }

@@ -143,8 +143,7 @@ public final class DoctorCommand extends ResultCommand {
 
     private void progress(String text) {
         if (!json) {
-            err().println("...      " + text);
-            err().flush();
+            printStatus("...      " + text);
         }
     }
 

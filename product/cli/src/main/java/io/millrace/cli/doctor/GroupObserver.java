@@ -1,6 +1,6 @@
 package io.millrace.cli.doctor;
 
-import static io.millrace.cli.command.AdminCommand.await;
+import static io.millrace.cli.command.AdminCommand.describePartitions;
 
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.lag.LeaderLogs.Range;
@@ -32,10 +32,7 @@ record GroupObserver(Admin admin, ExaminedGroup group, Consumer<String> progress
         Set<TopicPartition> led = new HashSet<>();
         Set<TopicPartition> leaderless = new HashSet<>();
         List<String> topics = all.stream().map(TopicPartition::topic).distinct().toList();
-        await(admin.describeTopics(topics).allTopicNames())
-                .forEach((name, topic) -> topic.partitions()
-                        .forEach(each -> (each.leader() == null ? leaderless : led)
-                                .add(new TopicPartition(name, each.partition()))));
+        describePartitions(admin, topics).forEach((id, info) -> (info.leader() == null ? leaderless : led).add(id));
         // A task of Kafka Streams can have a number that one of its topics has no partition for.
         led.retainAll(all);
         leaderless.retainAll(all);

@@ -6,7 +6,6 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ReportedLag;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,8 +39,6 @@ import picocli.CommandLine.Parameters;
       millrace group describe billing --json\
     """)
 final class GroupDescribeCommand extends AdminCommand {
-    private static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     @Parameters(paramLabel = "GROUP", description = "Id of the group.")
     String group = "";
@@ -58,11 +55,7 @@ final class GroupDescribeCommand extends AdminCommand {
             return;
         }
         Map<TopicPartition, Progress> progress = progress(admin, description);
-        if (json) {
-            printJson(toJson(description, progress));
-        } else {
-            print(text(description, progress));
-        }
+        printTextOrJson(text(description, progress), toJson(description, progress));
     }
 
     private void printShareGroup(Admin admin) {
@@ -74,12 +67,8 @@ final class GroupDescribeCommand extends AdminCommand {
             printStreamsGroup(admin);
             return;
         }
-        var report = ShareGroupReport.of(admin, warning -> err().println("millrace: " + warning), description);
-        if (json) {
-            printJson(report.json());
-        } else {
-            print(report.text());
-        }
+        var report = ShareGroupReport.of(admin, this::warn, description);
+        printTextOrJson(report.text(), report.json());
     }
 
     private void printStreamsGroup(Admin admin) {
@@ -91,11 +80,7 @@ final class GroupDescribeCommand extends AdminCommand {
                                 .get(group),
                         GroupIdNotFoundException.class,
                         CliException.groupNotFound(group)));
-        if (json) {
-            printJson(report.json());
-        } else {
-            print(report.text());
-        }
+        printTextOrJson(report.text(), report.json());
     }
 
     private Map<TopicPartition, Progress> progress(Admin admin, ConsumerGroupDescription description) {
@@ -106,7 +91,7 @@ final class GroupDescribeCommand extends AdminCommand {
         for (MemberDescription member : description.members()) {
             member.assignment().topicPartitions().forEach(partition -> owners.put(partition, member));
         }
-        Set<TopicPartition> partitions = new TreeSet<>(ORDER);
+        Set<TopicPartition> partitions = new TreeSet<>(PARTITION_ORDER);
         partitions.addAll(committed.keySet());
         partitions.addAll(owners.keySet());
         Set<TopicPartition> led = withLeader(admin, partitions);
@@ -131,7 +116,7 @@ final class GroupDescribeCommand extends AdminCommand {
     /** The client would ask for the offsets of the other partitions until its timeout. */
     private Set<TopicPartition> withLeader(Admin admin, Set<TopicPartition> partitions) {
         Set<TopicPartition> led = new HashSet<>();
-        Set<TopicPartition> offline = new TreeSet<>(ORDER);
+        Set<TopicPartition> offline = new TreeSet<>(PARTITION_ORDER);
         Set<String> topics = partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
         admin.describeTopics(topics).topicNameValues().forEach((name, topic) -> {
             for (TopicPartitionInfo each : partitionsOf(topic)) {
@@ -142,8 +127,7 @@ final class GroupDescribeCommand extends AdminCommand {
         led.retainAll(partitions);
         offline.retainAll(partitions);
         if (!offline.isEmpty()) {
-            err().println("millrace: The lag is unknown in partitions without a leader: " + offline
-                    + ". Run 'millrace doctor'.");
+            warn("The lag is unknown in partitions without a leader: " + offline + ". Run 'millrace doctor'.");
         }
         return led;
     }

@@ -12,7 +12,6 @@ import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.LogOffsets;
 import java.nio.file.Path;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,8 +49,6 @@ import picocli.CommandLine.Parameters;
               millrace group reset billing --from 2h --topic orders --dry-run\
             """)
 final class GroupResetCommand extends AdminCommand {
-    private static final Comparator<TopicPartition> ORDER =
-            Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition);
 
     @Parameters(paramLabel = "GROUP", description = "Id of the group.")
     String group = "";
@@ -106,7 +103,7 @@ final class GroupResetCommand extends AdminCommand {
             throw new CliException(
                     ExitCode.NOT_FOUND, "Group '" + group + "' has not read any topic. Name one with --topic.");
         }
-        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+        Map<TopicPartition, Long> offsets = new TreeMap<>(PARTITION_ORDER);
         offsets.putAll(new LogOffsets(admin, partitions).at(start));
         return offsets;
     }
@@ -123,12 +120,11 @@ final class GroupResetCommand extends AdminCommand {
                     "These partitions do not exist: " + unknown + ". Remove their lines from " + file + '.');
         }
         Map<TopicPartition, Range> logs = new LogOffsets(admin, wanted.keySet()).ranges();
-        Map<TopicPartition, Long> offsets = new TreeMap<>(ORDER);
+        Map<TopicPartition, Long> offsets = new TreeMap<>(PARTITION_ORDER);
         wanted.forEach((partition, offset) -> {
             long nearest = new StartPoint.Offset(offset).offsetIn(Objects.requireNonNull(logs.get(partition)), -1);
             if (nearest != offset) {
-                err().println("millrace: " + partition + " has no offset " + offset + ". The nearest is " + nearest
-                        + '.');
+                warn(partition + " has no offset " + offset + ". The nearest is " + nearest + '.');
             }
             offsets.put(partition, nearest);
         });

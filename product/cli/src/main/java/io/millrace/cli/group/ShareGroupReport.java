@@ -7,7 +7,6 @@ import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ReportedLag;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.ShareCounts;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,8 +31,7 @@ record ShareGroupReport(
         ReportedLag reported) {
     static ShareGroupReport of(Admin admin, Consumer<String> warnings, ShareGroupDescription group) {
         String groupId = group.groupId();
-        Map<TopicPartition, SharePartitionOffsetInfo> offsets =
-                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+        Map<TopicPartition, SharePartitionOffsetInfo> offsets = new TreeMap<>(AdminCommand.PARTITION_ORDER);
         offsets.putAll(AdminCommand.await(admin.listShareGroupOffsets(Map.of(groupId, new ListShareGroupOffsetsSpec()))
                 .partitionsToOffsetInfo(groupId)));
         ShareCounts counts = ClusterAdmin.operations(admin)

@@ -3,21 +3,20 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.report.LogOffsets;
 import io.millrace.cli.report.ReportedLag;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListStreamsGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberAssignment;
 import org.apache.kafka.clients.admin.StreamsGroupMemberAssignment.TaskIds;
@@ -39,22 +38,15 @@ record StreamsGroupReport(
     static StreamsGroupReport of(Admin admin, StreamsGroupDescription group) {
         String groupId = group.groupId();
         ReportedLag reported = ReportedLag.read(admin, groupId);
-        Map<TopicPartition, @Nullable OffsetAndMetadata> committed =
-                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
-        committed.putAll(
+        Map<TopicPartition, @Nullable OffsetAndMetadata> committed = new HashMap<>(
                 AdminCommand.await(admin.listStreamsGroupOffsets(Map.of(groupId, new ListStreamsGroupOffsetsSpec()))
                         .partitionsToOffsetAndMetadata(groupId)));
         committed.values().removeIf(offset -> offset == null);
-        ListOffsetsResult starts = offsets(admin, committed.keySet(), OffsetSpec.earliest());
-        ListOffsetsResult ends = offsets(admin, committed.keySet(), OffsetSpec.latest());
-        Map<TopicPartition, Long> lags =
-                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
-        committed.forEach((partition, offset) -> {
+        Map<TopicPartition, Long> lags = new HashMap<>();
+        new LogOffsets(admin, committed.keySet()).ranges().forEach((partition, log) -> {
+            OffsetAndMetadata offset = committed.get(partition);
             if (offset != null) {
-                long start =
-                        AdminCommand.await(starts.partitionResult(partition)).offset();
-                long end = AdminCommand.await(ends.partitionResult(partition)).offset();
-                lags.put(partition, reported.records(partition, offset.offset(), start, end));
+                lags.put(partition, reported.records(partition, offset.offset(), log.start(), log.end()));
             }
         });
         return new StreamsGroupReport(group, lags, uncommitted(admin, group, committed.keySet()));
@@ -65,21 +57,12 @@ record StreamsGroupReport(
         Set<String> inputs = new HashSet<>();
         group.subtopologies().forEach(subtopology -> inputs.addAll(topics(subtopology)));
         inputs.retainAll(AdminCommand.await(admin.listTopics().names()));
-        Set<TopicPartition> partitions = new HashSet<>();
-        AdminCommand.await(admin.describeTopics(inputs).allTopicNames())
-                .forEach((name, topic) -> topic.partitions()
-                        .forEach(partition -> partitions.add(new TopicPartition(name, partition.partition()))));
+        Set<TopicPartition> partitions =
+                AdminCommand.describePartitions(admin, inputs).keySet();
         partitions.removeAll(committed);
-        ListOffsetsResult starts = offsets(admin, partitions, OffsetSpec.earliest());
-        ListOffsetsResult ends = offsets(admin, partitions, OffsetSpec.latest());
-        partitions.removeIf(partition ->
-                AdminCommand.await(starts.partitionResult(partition)).offset()
-                        >= AdminCommand.await(ends.partitionResult(partition)).offset());
-        return partitions;
-    }
-
-    private static ListOffsetsResult offsets(Admin admin, Set<TopicPartition> partitions, OffsetSpec spec) {
-        return admin.listOffsets(partitions.stream().collect(Collectors.toMap(Function.identity(), _ -> spec)));
+        var logs = new LogOffsets(admin, partitions).ranges();
+        logs.values().removeIf(log -> log.start() >= log.end());
+        return logs.keySet();
     }
 
     /**

@@ -66,10 +66,4 @@ final class BatchContents {
             }
         }
     }
-
-    static byte[] bytes(ByteBuffer buffer) {
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(buffer.position(), bytes);
-        return bytes;
-    }
 }

@@ -2,7 +2,6 @@ package io.millrace.cli.log;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.decode.DecodeMode;
-import io.millrace.cli.decode.RecordDecoder;
 import io.millrace.storage.inspect.LogDump;
 import io.millrace.storage.inspect.LogInspection;
 import io.millrace.storage.inspect.LogItem;
@@ -52,15 +51,7 @@ final class LogDumpCommand extends LogFileCommand {
                 Path parent = file.getParent();
                 directory = parent == null ? "" : String.valueOf(parent.getFileName());
             }
-            RecordDecoder decoder = item instanceof LogItem.Batch batch
-                    ? decodeMode.decoder(directory, batch.header())
-                    : RecordDecoder.NONE;
-            if (json) {
-                LogItemJson.write(item, decoder, out());
-            } else {
-                LogItemText.write(item, decoder, out());
-            }
-            out().println();
+            printItem(item, decodeMode, directory);
         });
         out().flush();
         return ExitCode.DONE;

@@ -3,7 +3,10 @@ package io.millrace.cli.log;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.ResultCommand;
+import io.millrace.cli.decode.DecodeMode;
+import io.millrace.cli.decode.RecordDecoder;
 import io.millrace.storage.inspect.LogInspection;
+import io.millrace.storage.inspect.LogItem;
 import io.millrace.storage.inspect.NotALogException;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -24,6 +27,18 @@ abstract class LogFileCommand extends ResultCommand {
 
     /** Runs the command and returns its exit code. */
     abstract int run(LogInspection inspection) throws IOException;
+
+    /** @param directory name of the log's directory */
+    final void printItem(LogItem item, DecodeMode mode, String directory) {
+        RecordDecoder decoder =
+                item instanceof LogItem.Batch batch ? mode.decoder(directory, batch.header()) : RecordDecoder.NONE;
+        if (json) {
+            LogItemJson.write(item, decoder, out());
+        } else {
+            LogItemText.write(item, decoder, out());
+        }
+        out().println();
+    }
 
     @Override
     public final Integer call() {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the contents of log files as JSON: one object per item, whose field "type" names the kind of item. */
@@ -116,9 +117,8 @@ final class LogItemJson {
         }
         List<Map<String, @Nullable Object>> headers = new ArrayList<>();
         for (Header header : record.headers()) {
-            byte[] value = header.value();
             Map<String, @Nullable Object> headerFields = JsonText.object("key", header.key());
-            putBytes(headerFields, "value", value == null ? null : ByteBuffer.wrap(value));
+            putBytes(headerFields, "value", Utils.wrapNullable(header.value()));
             headers.add(headerFields);
         }
         fields.put("headers", headers);
@@ -128,7 +128,7 @@ final class LogItemJson {
     /** Puts bytes as text, or as base64 with another name if they are not UTF-8. Other values are decoded already. */
     private static void putBytes(Map<String, @Nullable Object> fields, String name, @Nullable Object value) {
         if (value instanceof ByteBuffer buffer) {
-            byte[] bytes = BatchContents.bytes(buffer);
+            byte[] bytes = Utils.toArray(buffer);
             if (ByteText.isUtf8(bytes)) {
                 fields.put(name, ByteText.reader(bytes));
             } else {

@@ -11,6 +11,7 @@ import java.io.Writer;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Formats the contents of log files as text. */
@@ -81,7 +82,7 @@ final class LogItemText {
 
     private static void writeValue(@Nullable Object value, Writer out) throws IOException {
         if (value instanceof ByteBuffer buffer) {
-            ByteText.write(BatchContents.bytes(buffer), out);
+            ByteText.write(Utils.toArray(buffer), out);
         } else {
             out.write(JsonText.of(value));
         }

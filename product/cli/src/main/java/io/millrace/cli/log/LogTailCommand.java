@@ -5,7 +5,6 @@ import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.decode.DecodeMode;
-import io.millrace.cli.decode.RecordDecoder;
 import io.millrace.storage.inspect.LogFollower;
 import io.millrace.storage.inspect.LogInspection;
 import io.millrace.storage.inspect.LogItem;
@@ -63,14 +62,6 @@ final class LogTailCommand extends LogFileCommand {
 
     private void show(LogItem item) {
         String directory = String.valueOf(path.toAbsolutePath().normalize().getFileName());
-        RecordDecoder decoder = item instanceof LogItem.Batch batch
-                ? DecodeMode.AUTO.decoder(directory, batch.header())
-                : RecordDecoder.NONE;
-        if (json) {
-            LogItemJson.write(item, decoder, out());
-        } else {
-            LogItemText.write(item, decoder, out());
-        }
-        out().println();
+        printItem(item, DecodeMode.AUTO, directory);
     }
 }

@@ -12,13 +12,12 @@ import java.util.LinkedHashMap;
 abstract class TransferCommand extends ResultCommand implements TransferListener {
     @Override
     public final void progress(String status) {
-        err().println(status);
-        err().flush();
+        printStatus(status);
     }
 
     @Override
     public final void warning(String warning) {
-        progress("millrace: " + warning);
+        warn(warning);
     }
 
     static ClusterLogs connect(ClientOptions client) {
@@ -27,11 +26,7 @@ abstract class TransferCommand extends ResultCommand implements TransferListener
 
     /** Returns the exit code. */
     final int printReport(TransferReport report) {
-        if (json) {
-            printJson(new LinkedHashMap<>(report.fields()));
-        } else {
-            print(String.join("\n", report.lines()) + '\n');
-        }
+        printTextOrJson(String.join("\n", report.lines()) + '\n', new LinkedHashMap<>(report.fields()));
         return report.hasFailed() ? ExitCode.FAILED : ExitCode.DONE;
     }
 }

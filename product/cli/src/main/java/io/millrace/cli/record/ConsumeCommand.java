@@ -76,7 +76,6 @@ public final class ConsumeCommand extends CliCommand {
     @Option(
             names = {"-f", "--from"},
             paramLabel = "START",
-            defaultValue = "beginning",
             description = "Where to start, see below. Default: ${DEFAULT-VALUE}.")
     String from = "beginning";
 
@@ -125,7 +124,6 @@ public final class ConsumeCommand extends CliCommand {
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            defaultValue = "text",
             description = "text, json or a template, see below. Default: ${DEFAULT-VALUE}.")
     String format = "text";
 
@@ -146,7 +144,6 @@ public final class ConsumeCommand extends CliCommand {
     @Option(
             names = "--key-separator",
             paramLabel = "TEXT",
-            defaultValue = "\t",
             description = "In text: separates key and value. Default: a tab.")
     String keySeparator = "\t";
 

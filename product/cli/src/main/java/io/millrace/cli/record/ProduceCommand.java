@@ -88,14 +88,12 @@ public final class ProduceCommand extends CliCommand {
     @Option(
             names = "--compression",
             paramLabel = "TYPE",
-            defaultValue = "none",
             description = "none, gzip, snappy, lz4 or zstd. Default: ${DEFAULT-VALUE}.")
     String compression = "none";
 
     @Option(
             names = "--acks",
             paramLabel = "ACKS",
-            defaultValue = "all",
             description =
                     "Wait for all in-sync replicas (all), for the leader (1), or not (0). Default: ${DEFAULT-VALUE}.")
     String acks = "all";

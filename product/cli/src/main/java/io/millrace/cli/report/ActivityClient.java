@@ -6,6 +6,7 @@ import io.millrace.broker.activity.ReportOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 
 /** Asks a broker for a report on the whole cluster. */
@@ -16,6 +17,11 @@ public final class ActivityClient {
     public static <R extends Record> Optional<ActivityReport<R>> find(
             Admin admin, Subject subject, String argument, Class<R> type) {
         return ReportOperation.find(AdminCommand.operations(admin), subject, argument, type);
+    }
+
+    /** Returns no rows if the broker has no such report. */
+    public static <R extends Record> Stream<R> rows(Admin admin, Subject subject, String argument, Class<R> type) {
+        return find(admin, subject, argument, type).stream().flatMap(report -> report.rows().stream());
     }
 
     /** @throws CliException if the broker has no such report */

@@ -1,5 +1,6 @@
 package io.millrace.cli.report;
 
+import static io.millrace.cli.command.AdminCommand.allBrokers;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
@@ -16,7 +17,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.common.KafkaFuture;
@@ -49,8 +49,7 @@ public final class AdminFacts implements ClusterFacts {
 
     @Override
     public Collection<Node> brokers() {
-        return await(admin.describeCluster(new DescribeClusterOptions().includeFencedBrokers(true))
-                .nodes());
+        return allBrokers(admin);
     }
 
     @Override

@@ -103,11 +103,6 @@ abstract class ReportCommand<R extends Record> extends AdminCommand {
         }
     }
 
-    private void warn(String message) {
-        err().println("millrace: " + message);
-        err().flush();
-    }
-
     private static boolean isTerminal() {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     }

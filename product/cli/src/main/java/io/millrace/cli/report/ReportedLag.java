@@ -14,8 +14,7 @@ public record ReportedLag(Map<TopicPartition, LagRow> rows) {
     /** Has no rows if the broker has no reports. */
     public static ReportedLag read(Admin admin, String group) {
         try {
-            return new ReportedLag(ActivityClient.find(admin, Subject.LAG, group, LagRow.class).stream()
-                    .flatMap(report -> report.rows().stream())
+            return new ReportedLag(ActivityClient.rows(admin, Subject.LAG, group, LagRow.class)
                     .filter(row -> row.group().equals(group) && row.lag() >= 0 && row.endOffset() >= 0)
                     .collect(Collectors.toMap(row -> new TopicPartition(row.topic(), row.partition()), row -> row)));
         } catch (TopicAuthorizationException e) {

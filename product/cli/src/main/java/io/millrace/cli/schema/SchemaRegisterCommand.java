@@ -72,7 +72,7 @@ final class SchemaRegisterCommand extends RegistryCommand {
                                             + "'.")),
                     true);
             if (source.type() == SchemaType.PROTOBUF && source.text().contains("map")) {
-                warning(source, registry).ifPresent(warning -> err().println("millrace: " + warning));
+                warning(source, registry).ifPresent(this::warn);
             }
             return ExitCode.DONE;
         } catch (RegistryErrorException e) {

@@ -1,7 +1,6 @@
 package io.millrace.cli.topic;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.broker.admin.FreeTopicOperation;
 import io.millrace.broker.admin.UndeleteOperation;
@@ -19,10 +18,7 @@ public record DeletedTopicsClient(Admin admin) {
 
     /** The deleted topics with this name, the newest first. None for a broker that keeps no deleted topics. */
     List<DeletedTopicRow> named(String topic) {
-        return ActivityClient.find(admin, Subject.DELETED, topic, DeletedTopicRow.class)
-                .map(ActivityReport::rows)
-                .orElse(List.of())
-                .stream()
+        return ActivityClient.rows(admin, Subject.DELETED, topic, DeletedTopicRow.class)
                 .filter(row -> row.topic().equals(topic))
                 .toList();
     }

@@ -126,7 +126,7 @@ final class TopicDeleteCommand extends AdminCommand {
                     .ifPresent(row -> err().println("To undo this within " + Amounts.duration(row.remainingMs())
                             + ": millrace topic undelete " + (done.size() == 1 ? topic : "TOPIC")));
         } catch (KafkaException e) {
-            err().println("millrace: Cannot tell whether 'millrace topic undelete' can undo this: " + e.getMessage());
+            warn("Cannot tell whether 'millrace topic undelete' can undo this: " + e.getMessage());
         }
     }
 
@@ -153,9 +153,7 @@ final class TopicDeleteCommand extends AdminCommand {
                     .forEach(deleted::free);
             report(topic, true, "Deleted topic " + topic + " for good.");
             if (!earlier.isEmpty()) {
-                err().println(
-                                "millrace: Earlier topics of that name are still kept. List them with: millrace topic deleted "
-                                        + topic);
+                warn("Earlier topics of that name are still kept. List them with: millrace topic deleted " + topic);
             }
         } else {
             earlier.forEach(deleted::free);

@@ -8,6 +8,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.cli.report.LogOffsets;
 import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
@@ -21,7 +22,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
@@ -46,8 +46,7 @@ final class TopicDescribeCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         for (String name : topics) {
-            TopicDescription topic = awaitTopic(
-                    name, admin.describeTopics(List.of(name)).topicNameValues().get(name));
+            TopicDescription topic = describeTopic(admin, name);
             var details = new Details(
                     topic,
                     topicConfigs(admin, name),
@@ -59,18 +58,14 @@ final class TopicDescribeCommand extends AdminCommand {
                             .collect(Collectors.joining()),
                     new TieredDetails(
                             report(admin, Subject.TIERED, name, TieredRow.class).toList()));
-            if (json) {
-                printJson(details.toJson());
-            } else {
-                print(details.text());
-            }
+            printTextOrJson(details.text(), details.toJson());
         }
     }
 
     /** Returns nothing for Apache Kafka, whose ACLs can also refuse the report's name. */
     private static <R extends Record> Stream<R> report(Admin admin, Subject subject, String name, Class<R> row) {
         try {
-            return ActivityClient.find(admin, subject, name, row).stream().flatMap(report -> report.rows().stream());
+            return ActivityClient.rows(admin, subject, name, row);
         } catch (TopicAuthorizationException unsupported) {
             return Stream.empty();
         }
@@ -91,16 +86,12 @@ final class TopicDescribeCommand extends AdminCommand {
     }
 
     private static Map<Integer, Long> offsets(Admin admin, TopicDescription topic, OffsetSpec spec) {
-        Map<TopicPartition, OffsetSpec> request = topic.partitions().stream()
+        List<TopicPartition> led = topic.partitions().stream()
                 .filter(partition -> partition.leader() != null)
-                .collect(Collectors.toMap(
-                        partition -> new TopicPartition(topic.name(), partition.partition()), _ -> spec));
-        ListOffsetsResult result = admin.listOffsets(request);
+                .map(partition -> new TopicPartition(topic.name(), partition.partition()))
+                .toList();
         Map<Integer, Long> offsets = new HashMap<>();
-        request.keySet()
-                .forEach(partition -> offsets.put(
-                        partition.partition(),
-                        await(result.partitionResult(partition)).offset()));
+        new LogOffsets(admin, led).list(spec).forEach((id, offset) -> offsets.put(id.partition(), offset));
         return offsets;
     }
 

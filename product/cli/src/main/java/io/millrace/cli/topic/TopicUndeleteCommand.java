@@ -70,9 +70,7 @@ final class TopicUndeleteCommand extends AdminCommand {
                 "partitions",
                 deleted.partitions());
         if (id == null && candidates.size() > 1) {
-            err().println(
-                            "millrace: Earlier topics of that name can be restored too. List them with: millrace topic deleted "
-                                    + topic);
+            warn("Earlier topics of that name can be restored too. List them with: millrace topic deleted " + topic);
         }
         warnOfPartitionsWithoutLeader(admin, name);
     }
@@ -86,12 +84,12 @@ final class TopicUndeleteCommand extends AdminCommand {
                             .map(TopicPartitionInfo::partition)
                             .toList();
             if (!offline.isEmpty()) {
-                err().println("millrace: The partitions " + offline
+                warn("The partitions " + offline
                         + " have no leader until a broker with their records is" + " back. 'millrace topic describe "
                         + name + "' shows the replicas.");
             }
         } catch (KafkaException e) {
-            err().println("millrace: Cannot check yet whether all partitions have a leader: " + e.getMessage());
+            warn("Cannot check yet whether all partitions have a leader: " + e.getMessage());
         }
     }
 }

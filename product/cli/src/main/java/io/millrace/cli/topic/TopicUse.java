@@ -1,7 +1,6 @@
 package io.millrace.cli.topic;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.ActivityRows.WriterRow;
 import io.millrace.cli.command.AdminCommand;
@@ -21,13 +20,12 @@ import org.apache.kafka.common.GroupState;
 final class TopicUse {
     private static final Duration RECENT = Duration.ofMinutes(10);
 
-    private final Admin admin;
     private final List<LagRow> activeGroups;
     private final List<WriterRow> writers;
 
     TopicUse(Admin admin) {
-        this.admin = admin;
-        this.writers = rows(Subject.WRITERS, WriterRow.class);
+        this.writers =
+                ActivityClient.rows(admin, Subject.WRITERS, "", WriterRow.class).toList();
         Set<String> withMembers = AdminCommand.await(admin.listGroups().valid()).stream()
                 .filter(group -> group.groupState()
                         .filter(state -> state != GroupState.EMPTY && state != GroupState.DEAD)
@@ -36,7 +34,7 @@ final class TopicUse {
                 .collect(Collectors.toSet());
         this.activeGroups = withMembers.isEmpty()
                 ? List.of()
-                : rows(Subject.LAG, LagRow.class).stream()
+                : ActivityClient.rows(admin, Subject.LAG, "", LagRow.class)
                         .filter(row -> withMembers.contains(row.group()))
                         .toList();
     }
@@ -58,11 +56,5 @@ final class TopicUse {
                 .ifPresent(row -> signs.add("Client '" + row.clientId() + "' at " + row.address() + " wrote to it "
                         + Amounts.duration(Math.max(0, nowMs - row.lastWriteMs())) + " ago."));
         return signs;
-    }
-
-    private <R extends Record> List<R> rows(Subject subject, Class<R> type) {
-        return ActivityClient.find(admin, subject, "", type)
-                .map(ActivityReport::rows)
-                .orElse(List.of());
     }
 }

@@ -1,8 +1,10 @@
 package io.millrace.cli.transaction;
 
+import static io.millrace.cli.command.AdminCommand.PARTITION_ORDER;
+import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
+import static io.millrace.cli.command.AdminCommand.describePartitions;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -10,7 +12,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.ListTransactionsOptions;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionListing;
@@ -24,7 +25,9 @@ final class HangingTransactions {
     record OpenTransaction(TopicPartition partition, long producerId, long startOffset, long lastTimestampMs) {}
 
     static List<OpenTransaction> find(Admin admin) {
-        Set<OpenTransaction> open = listOpen(admin, listPartitions(admin));
+        var led = describePartitions(admin, allTopicNames(admin));
+        led.values().removeIf(info -> info.leader() == null);
+        Set<OpenTransaction> open = listOpen(admin, led.keySet());
         Set<OpenTransaction> unknown = new HashSet<>(open);
         unknown.removeAll(knownToCoordinator(admin, open));
         if (unknown.isEmpty()) {
@@ -36,21 +39,8 @@ final class HangingTransactions {
                 unknown.stream().map(OpenTransaction::partition).distinct().toList());
         return unknown.stream()
                 .filter(stillOpen::contains)
-                .sorted(Comparator.comparing((OpenTransaction transaction) ->
-                                transaction.partition().topic())
-                        .thenComparingInt(transaction -> transaction.partition().partition()))
+                .sorted(Comparator.comparing(OpenTransaction::partition, PARTITION_ORDER))
                 .toList();
-    }
-
-    private static List<TopicPartition> listPartitions(Admin admin) {
-        Set<String> topics = await(
-                admin.listTopics(new ListTopicsOptions().listInternal(true)).names());
-        List<TopicPartition> partitions = new ArrayList<>();
-        await(admin.describeTopics(topics).allTopicNames())
-                .forEach((name, topic) -> topic.partitions().stream()
-                        .filter(partition -> partition.leader() != null)
-                        .forEach(partition -> partitions.add(new TopicPartition(name, partition.partition()))));
-        return partitions;
     }
 
     private static Set<OpenTransaction> listOpen(Admin admin, Collection<TopicPartition> partitions) {

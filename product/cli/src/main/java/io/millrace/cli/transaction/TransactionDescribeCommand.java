@@ -6,7 +6,6 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import java.time.Instant;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -32,14 +31,9 @@ final class TransactionDescribeCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         TransactionDescription transaction = describe(admin, transactionalId);
-        List<TopicPartition> partitions = transaction.topicPartitions().stream()
-                .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
-                .toList();
-        if (json) {
-            printJson(toJson(transaction, partitions));
-        } else {
-            print(text(transaction, partitions));
-        }
+        List<TopicPartition> partitions =
+                transaction.topicPartitions().stream().sorted(PARTITION_ORDER).toList();
+        printTextOrJson(text(transaction, partitions), toJson(transaction, partitions));
     }
 
     static TransactionDescription describe(Admin admin, String transactionalId) {

@@ -91,8 +91,8 @@ final class UserCreateCommand extends AdminCommand {
         try {
             setPassword(admin, password);
         } catch (KafkaException e) {
-            file.ifPresent(each -> err().println(
-                            "millrace: The change was not confirmed. The new password is in " + each.pending() + '.'));
+            file.ifPresent(
+                    each -> warn("The change was not confirmed. The new password is in " + each.pending() + '.'));
             throw e;
         }
         file.ifPresent(UserFile::commit);

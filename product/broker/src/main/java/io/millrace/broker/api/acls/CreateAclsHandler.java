@@ -39,7 +39,6 @@ public record CreateAclsHandler(MetadataLog metadata, Authorizer authorizer)
         implements ApiHandler<CreateAclsRequestData> {
     private static final Logger LOG = LoggerFactory.getLogger(CreateAclsHandler.class);
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
-    private static final int TIMEOUT_MS = 30_000;
 
     @Override
     public Class<CreateAclsRequestData> requestType() {
@@ -74,7 +73,7 @@ public record CreateAclsHandler(MetadataLog metadata, Authorizer authorizer)
         return keepAccess(creator)
                 .thenCompose(error -> error.isFailure()
                         ? CompletableFuture.completedFuture(error)
-                        : CommandResults.submit(metadata, new CreateAcls(acls), TIMEOUT_MS));
+                        : CommandResults.submit(metadata, new CreateAcls(acls)));
     }
 
     private CompletableFuture<ApiError> keepAccess(KafkaPrincipal creator) {
@@ -93,7 +92,7 @@ public record CreateAclsHandler(MetadataLog metadata, Authorizer authorizer)
         }
         LOG.info("{} creates the first ACL and becomes a super user, because the cluster has none", superUser);
         ConfigChange change = new ConfigChange(ALL_BROKERS, Map.of(BrokerAclKeys.SUPER_USERS, superUser), List.of());
-        return CommandResults.submit(metadata, new ChangeConfigs(List.of(change)), TIMEOUT_MS);
+        return CommandResults.submit(metadata, new ChangeConfigs(List.of(change)));
     }
 
     private static AclCreationResult result(ApiError error) {

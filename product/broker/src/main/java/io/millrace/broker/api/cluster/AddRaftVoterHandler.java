@@ -19,12 +19,8 @@ import org.apache.kafka.common.requests.ApiError;
  * eligible again that RemoveRaftVoter has excluded. The voter uses the endpoints that the broker has registered, not
  * those of the request.
  */
-public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequestData> {
-    private final VoterChanges changes;
-
-    public AddRaftVoterHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
-        changes = new VoterChanges(metadata, quorum);
-    }
+public record AddRaftVoterHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum)
+        implements ApiHandler<AddRaftVoterRequestData> {
 
     @Override
     public Class<AddRaftVoterRequestData> requestType() {
@@ -33,6 +29,7 @@ public final class AddRaftVoterHandler implements ApiHandler<AddRaftVoterRequest
 
     @Override
     public CompletionStage<AddRaftVoterResponseData> handle(RequestContext context, AddRaftVoterRequestData request) {
+        var changes = new VoterChanges(metadata, quorum);
         VoterChanges.Voter voter = new VoterChanges.Voter(request.voterId(), request.voterDirectoryId());
         return changes.clusterIdError(request.clusterId())
                 .or(() -> endpointsError(request))

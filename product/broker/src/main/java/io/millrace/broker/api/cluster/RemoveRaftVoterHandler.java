@@ -15,12 +15,8 @@ import org.apache.kafka.common.message.RemoveRaftVoterResponseData;
  * RemoveRaftVoter, version 0 (KIP-853). The broker remains an observer of the quorum and is not chosen as a voter until
  * AddRaftVoter. If there is another eligible broker, it becomes a voter instead.
  */
-public final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterRequestData> {
-    private final VoterChanges changes;
-
-    public RemoveRaftVoterHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
-        changes = new VoterChanges(metadata, quorum);
-    }
+public record RemoveRaftVoterHandler(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum)
+        implements ApiHandler<RemoveRaftVoterRequestData> {
 
     @Override
     public Class<RemoveRaftVoterRequestData> requestType() {
@@ -30,6 +26,7 @@ public final class RemoveRaftVoterHandler implements ApiHandler<RemoveRaftVoterR
     @Override
     public CompletionStage<RemoveRaftVoterResponseData> handle(
             RequestContext context, RemoveRaftVoterRequestData request) {
+        var changes = new VoterChanges(metadata, quorum);
         VoterChanges.Voter voter = new VoterChanges.Voter(request.voterId(), request.voterDirectoryId());
         return changes.clusterIdError(request.clusterId())
                 .map(CompletableFuture::completedFuture)

@@ -19,7 +19,6 @@ import org.apache.kafka.common.requests.ApiError;
 
 /** UnregisterBroker, version 0 (KIP-631): removes a broker that will not return. */
 public record UnregisterBrokerHandler(MetadataLog metadata) implements ApiHandler<UnregisterBrokerRequestData> {
-    private static final long TIMEOUT_MS = 30_000;
 
     @Override
     public Class<UnregisterBrokerRequestData> requestType() {
@@ -29,7 +28,7 @@ public record UnregisterBrokerHandler(MetadataLog metadata) implements ApiHandle
     @Override
     public CompletionStage<UnregisterBrokerResponseData> handle(
             RequestContext context, UnregisterBrokerRequestData request) {
-        return CommandResults.submit(metadata, new UnregisterBroker(request.brokerId()), TIMEOUT_MS)
+        return CommandResults.submit(metadata, new UnregisterBroker(request.brokerId()))
                 .thenCompose(error ->
                         error.isFailure() ? CompletableFuture.completedFuture(error) : removeCordon(request.brokerId()))
                 .thenApply(error -> new UnregisterBrokerResponseData()
@@ -42,7 +41,7 @@ public record UnregisterBrokerHandler(MetadataLog metadata) implements ApiHandle
         ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId));
         ConfigChange change = new ConfigChange(broker, Map.of(), List.of(BrokerConfigs.CORDONED_LOG_DIRS));
         return metadata.image().configs(broker).containsKey(BrokerConfigs.CORDONED_LOG_DIRS)
-                ? CommandResults.submit(metadata, new ChangeConfigs(List.of(change)), TIMEOUT_MS)
+                ? CommandResults.submit(metadata, new ChangeConfigs(List.of(change)))
                 : CompletableFuture.completedFuture(ApiError.NONE);
     }
 }

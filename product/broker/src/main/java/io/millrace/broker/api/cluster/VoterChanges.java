@@ -18,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  * durable; the quorum changes shortly after that.
  */
 record VoterChanges(MetadataLog metadata, Supplier<CompletableFuture<QuorumState>> quorum) {
-    private static final long TIMEOUT_MS = 30_000;
 
     /** A broker with its metadata directory. The same broker with a new directory is a different voter. */
     record Voter(int id, Uuid directory) {}
@@ -55,8 +54,7 @@ record VoterChanges(MetadataLog metadata, Supplier<CompletableFuture<QuorumState
                                 + " is already eligible. The cluster chooses 1, 2, 3 or 5 voters among its eligible"
                                 + " brokers. To make this broker a voter, remove another one."));
             }
-            return CommandResults.submit(
-                    metadata, new ChangeVoterEligibility(voter.id(), voter.directory(), eligible), TIMEOUT_MS);
+            return CommandResults.submit(metadata, new ChangeVoterEligibility(voter.id(), voter.directory(), eligible));
         });
     }
 }

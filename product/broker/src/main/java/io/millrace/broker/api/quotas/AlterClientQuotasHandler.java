@@ -25,7 +25,6 @@ import org.apache.kafka.common.requests.ApiError;
  * entry succeeds or fails independently.
  */
 public record AlterClientQuotasHandler(MetadataLog metadata) implements ApiHandler<AlterClientQuotasRequestData> {
-    private static final int TIMEOUT_MS = 30_000;
 
     @Override
     public Class<AlterClientQuotasRequestData> requestType() {
@@ -65,7 +64,7 @@ public record AlterClientQuotasHandler(MetadataLog metadata) implements ApiHandl
                 .toList();
         return changes.isEmpty() || validateOnly
                 ? CompletableFuture.completedFuture(response(plan, ApiError.NONE))
-                : CommandResults.submit(metadata, new AlterClientQuotas(changes), TIMEOUT_MS)
+                : CommandResults.submit(metadata, new AlterClientQuotas(changes))
                         .thenApply(error -> response(plan, error));
     }
 

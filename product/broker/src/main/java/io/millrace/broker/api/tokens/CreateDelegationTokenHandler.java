@@ -55,8 +55,7 @@ record CreateDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<
         }
         DelegationTokenImage token = token(request, requester, owner);
         return deleteExpired(token.issuedMs())
-                .thenCompose(_ -> CommandResults.submit(
-                        tokens.metadata(), new SetDelegationToken(token), TokenRequests.TIMEOUT_MS))
+                .thenCompose(_ -> CommandResults.submit(tokens.metadata(), new SetDelegationToken(token)))
                 .thenApply(result -> result.isFailure() ? error(result.error(), requester, owner) : response(token));
     }
 
@@ -112,8 +111,7 @@ record CreateDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<
                 .toList();
         return expired.isEmpty()
                 ? CompletableFuture.completedFuture(ApiError.NONE)
-                : CommandResults.submit(
-                        tokens.metadata(), new DeleteDelegationTokens(expired), TokenRequests.TIMEOUT_MS);
+                : CommandResults.submit(tokens.metadata(), new DeleteDelegationTokens(expired));
     }
 
     private CreateDelegationTokenResponseData response(DelegationTokenImage token) {

@@ -56,7 +56,7 @@ record ExpireDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<
     }
 
     private CompletionStage<ExpireDelegationTokenResponseData> submit(MetadataCommand command, long expiryMs) {
-        return CommandResults.submit(tokens.metadata(), command, TokenRequests.TIMEOUT_MS)
+        return CommandResults.submit(tokens.metadata(), command)
                 .thenApply(result -> result.isFailure()
                         ? error(result.error())
                         : new ExpireDelegationTokenResponseData().setExpiryTimestampMs(expiryMs));

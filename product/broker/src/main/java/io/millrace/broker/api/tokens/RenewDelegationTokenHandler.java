@@ -43,8 +43,7 @@ record RenewDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<R
             return CompletableFuture.completedFuture(error(Errors.DELEGATION_TOKEN_OWNER_MISMATCH));
         }
         long expiry = tokens.expiryMs(now, request.renewPeriodMs(), token.maxMs());
-        return CommandResults.submit(
-                        tokens.metadata(), new SetDelegationToken(token.withExpiry(expiry)), TokenRequests.TIMEOUT_MS)
+        return CommandResults.submit(tokens.metadata(), new SetDelegationToken(token.withExpiry(expiry)))
                 .thenApply(result -> result.isFailure()
                         ? error(result.error())
                         : new RenewDelegationTokenResponseData().setExpiryTimestampMs(expiry));

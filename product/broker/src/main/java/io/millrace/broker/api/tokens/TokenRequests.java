@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  */
 public record TokenRequests(
         MetadataLog metadata, @Nullable DelegationTokens secrets, long lifetimeMsMax, long expiryMs) {
-    static final int TIMEOUT_MS = 30_000;
     static final short FIRST_VERSION_WITH_REQUESTER = 3;
 
     public List<ApiHandler<?>> handlers() {

@@ -2,7 +2,6 @@ package io.millrace.network;
 
 import io.millrace.broker.api.ClientSoftware;
 import io.millrace.broker.api.ConnectionClosedException;
-import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.network.ConnectionState.Client;
@@ -11,7 +10,6 @@ import io.millrace.network.ConnectionState.Draining;
 import io.millrace.network.ConnectionState.HandedOver;
 import io.millrace.network.ConnectionState.Unidentified;
 import io.millrace.network.frame.FrameReader;
-import io.millrace.network.frame.ResponseMemory;
 import io.millrace.network.frame.SendBuffer;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.network.stats.ConnectionUsage;
@@ -106,8 +104,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         software = named;
     }
 
-    String listenerName() {
-        return listener.name();
+    Listener listener() {
+        return listener;
     }
 
     Peer peer() {
@@ -144,20 +142,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         return channel.eventLoop();
     }
 
-    Executor blocking() {
-        return listener.blocking();
-    }
-
     Executor writes() {
         return requests.writes();
-    }
-
-    ResponseMemory responseMemory() {
-        return listener.responseMemory();
-    }
-
-    RequestStats requestStats() {
-        return listener.stats();
     }
 
     ConnectionUsage usage() {

@@ -114,10 +114,10 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     @Override
     public void accept(@Nullable ApiMessage result, @Nullable Throwable thrown) {
         long nanos = System.nanoTime() - startedNanos;
-        connection.requestStats().completed(request.header().key(), nanos, result, thrown);
+        connection.listener().stats().completed(request.header().key(), nanos, result, thrown);
         if (request.header().key() == ApiKeys.PRODUCE) {
             long queueNanos = Math.min(untilWrittenNanos, nanos);
-            connection.requestStats().produceStages().add(queueNanos, nanos - queueNanos, waitedForFollowers);
+            connection.listener().stats().produceStages().add(queueNanos, nanos - queueNanos, waitedForFollowers);
         }
         response = result;
         failure = thrown;
@@ -171,7 +171,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
     /** The memory of a response that is sent in pieces. */
     ResponseMemory.Reservation largeResponse(int responseBytes) {
         if (reservation == null) {
-            reservation = connection.responseMemory().reservationForLarge(request, frameBytes);
+            reservation = connection.listener().responseMemory().reservationForLarge(request, frameBytes);
             reservation.measured(responseBytes);
         }
         return reservation;
@@ -261,7 +261,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
 
     @Override
     public String listenerName() {
-        return connection.listenerName();
+        return connection.listener().name();
     }
 
     @Override
@@ -281,7 +281,7 @@ final class InFlightRequest implements RequestContext, BiConsumer<@Nullable ApiM
 
     @Override
     public Executor blocking() {
-        return connection.blocking();
+        return connection.listener().blocking();
     }
 
     @Override

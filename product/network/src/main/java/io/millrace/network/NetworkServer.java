@@ -280,7 +280,9 @@ public final class NetworkServer implements AutoCloseable {
                 .count();
         int excess = counts.excess();
         if (excess > ending) {
-            closeIdleLongest(excess - ending, connection -> !counts.isProtected(connection.listenerName()));
+            closeIdleLongest(
+                    excess - ending,
+                    connection -> !counts.isProtected(connection.listener().name()));
         } else if (ending == 0) {
             slots.addressToShrink()
                     .ifPresent(address ->

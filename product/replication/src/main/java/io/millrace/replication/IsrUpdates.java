@@ -8,8 +8,6 @@ import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.partition.InSyncReplicas;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -50,9 +48,7 @@ final class IsrUpdates {
     }
 
     private void schedule(long delayMs) {
-        try {
-            var _ = environment.scheduler().schedule(this::submit, delayMs, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException shutdown) {
+        if (!environment.schedule(delayMs, this::submit)) {
             LOG.debug("The broker is shutting down: changes of in-sync sets are no longer sent");
         }
     }

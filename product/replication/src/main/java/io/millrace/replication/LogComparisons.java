@@ -14,7 +14,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.slf4j.Logger;
@@ -49,11 +48,7 @@ final class LogComparisons {
     }
 
     private void schedule(int checks) {
-        try {
-            var _ = environment
-                    .scheduler()
-                    .schedule(() -> checkAll(checks + 1), checks == 0 ? 0 : CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException shutdown) {
+        if (!environment.schedule(checks == 0 ? 0 : CHECK_INTERVAL_MS, () -> checkAll(checks + 1))) {
             LOG.debug("The broker is shutting down: logs are no longer compared");
         }
     }

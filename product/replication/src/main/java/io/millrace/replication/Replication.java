@@ -29,7 +29,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -225,11 +224,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     }
 
     private void scheduleCheck() {
-        try {
-            var _ = environment
-                    .scheduler()
-                    .schedule(this::checkLedPartitions, CHECK_INTERVAL_MS, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException shutdown) {
+        if (!environment.schedule(CHECK_INTERVAL_MS, this::checkLedPartitions)) {
             LOG.debug("The broker is shutting down: followers are no longer checked for lag");
         }
     }

@@ -6,6 +6,7 @@ import static io.millrace.protocol.RecordBatchFormat.HEADER_SIZE;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.remote.log.RemoteLogWriter.NewSegment;
 import io.millrace.remote.log.SegmentIndex.Block;
+import io.millrace.remote.store.BulkInputStream;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
 import java.io.InputStream;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Passes the batches of a segment on, checks them, and divides them into blocks. A read fails instead of returning the last byte of a
  * damaged batch, so the reader never has a complete segment with damage. Holds only the header of one batch.
  */
-final class CheckedBatches extends InputStream {
+final class CheckedBatches extends BulkInputStream {
     static final int BLOCK_BYTES = 4 << 20;
 
     private final long endOffset;
@@ -73,12 +74,6 @@ final class CheckedBatches extends InputStream {
         if (invalid != null) {
             throw invalid;
         }
-    }
-
-    @Override
-    public int read() throws IOException {
-        byte[] one = new byte[1];
-        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -165,9 +166,7 @@ final class CacheFiles implements AutoCloseable {
 
     private void write(Path file, FileChannel out, ByteBuffer chunk) throws IOException {
         try {
-            while (chunk.hasRemaining()) {
-                out.write(chunk);
-            }
+            Utils.writeFully(out, chunk);
         } catch (IOException e) {
             throw cannotWrite(file, e);
         }

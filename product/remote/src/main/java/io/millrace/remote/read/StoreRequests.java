@@ -1,5 +1,6 @@
 package io.millrace.remote.read;
 
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.store.MissingObjectException;
 import java.io.IOException;
@@ -7,7 +8,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.errors.ApiException;
@@ -69,8 +69,7 @@ final class StoreRequests {
 
     /** Reports why an offset cannot be read, and returns the exception for the reader. */
     ApiException failed(RemoteLogId log, long offset, Throwable failure) {
-        Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        Throwable cause = ErrorMapping.cause(failure);
         if (cause instanceof ApiException known) {
             return known;
         }

@@ -1,8 +1,8 @@
 package io.millrace.remote.upload;
 
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.remote.upload.UploadStatus.Failure;
 import java.io.IOException;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -27,12 +27,8 @@ final class FailureLog {
         this.action = action;
     }
 
-    static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-    }
-
     Failure add(Object subject, Throwable failure) {
-        Throwable cause = unwrap(failure);
+        Throwable cause = ErrorMapping.cause(failure);
         boolean isExpected =
                 cause instanceof IOException || cause instanceof ApiException || cause instanceof TimeoutException;
         String reason = isExpected && cause.getMessage() != null ? cause.getMessage() : cause.toString();

@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RemotePartition;
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.remote.upload.UploadStatus.Failure;
 import io.millrace.remote.upload.UploadStatus.PartitionStatus;
 import io.millrace.storage.LocalSegment;
@@ -203,7 +204,7 @@ final class PartitionUploads {
         if (stopped) {
             return;
         }
-        if (failure != null && !(FailureLog.unwrap(failure) instanceof NotLeaderOrFollowerException)) {
+        if (failure != null && !(ErrorMapping.cause(failure) instanceof NotLeaderOrFollowerException)) {
             attempts.failed(services.uploadFailures.add(partition.id().topicPartition(), failure));
         }
         isBusy = true;

@@ -1,5 +1,6 @@
 package io.millrace.remote.upload;
 
+import io.millrace.protocol.ErrorMapping;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
 
@@ -33,7 +34,7 @@ final class StoreProbes {
     }
 
     void failed(Throwable failure) {
-        if (FailureLog.unwrap(failure) instanceof IOException) {
+        if (ErrorMapping.cause(failure) instanceof IOException) {
             failures = Math.min(FAILURES_UNTIL_AWAY, failures + 1);
         }
     }

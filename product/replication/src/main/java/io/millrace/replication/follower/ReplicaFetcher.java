@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
@@ -243,9 +242,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     }
 
     private void schedule(long delayMs, Runnable task) {
-        try {
-            var _ = environment.scheduler().schedule(task, delayMs, TimeUnit.MILLISECONDS);
-        } catch (RejectedExecutionException shutdown) {
+        if (!environment.schedule(delayMs, task)) {
             LOG.debug("The broker is shutting down: fetching from broker {} ends", leaderId);
         }
     }

@@ -1,7 +1,9 @@
 package io.millrace.replication.follower;
 
 import io.millrace.metadata.MetadataLog;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
@@ -22,5 +24,15 @@ public record ReplicationEnvironment(
     public ReplicationEnvironment(
             LeaderEndpoints leaders, ScheduledExecutorService scheduler, LongSupplier nanoTime, MetadataLog metadata) {
         this(leaders, scheduler, nanoTime, System::currentTimeMillis, metadata);
+    }
+
+    /** Runs a task after a delay. Returns false if the broker is shutting down, and the task will not run. */
+    public boolean schedule(long delayMs, Runnable task) {
+        try {
+            var _ = scheduler.schedule(task, delayMs, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (RejectedExecutionException shutdown) {
+            return false;
+        }
     }
 }

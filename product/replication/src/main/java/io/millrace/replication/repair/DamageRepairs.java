@@ -20,8 +20,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -147,11 +145,7 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
     }
 
     private void schedule(long delayMs, Runnable task) {
-        try {
-            if (!closed) {
-                var _ = environment.scheduler().schedule(task, delayMs, TimeUnit.MILLISECONDS);
-            }
-        } catch (RejectedExecutionException shutdown) {
+        if (!closed && !environment.schedule(delayMs, task)) {
             LOG.debug("The broker is shutting down: repairs end");
         }
     }

@@ -25,7 +25,8 @@ final class CleanableRange {
     private final long limit;
     private final long committedEnd;
 
-    private CleanableRange(LogState state, long cleanedTo, long nowMs) {
+    /** @param cleanedTo offset up to which the log is compacted already */
+    CleanableRange(LogState state, long cleanedTo, long nowMs) {
         this.config = state.config().cleanup().compaction();
         this.cleanedTo = cleanedTo;
         this.nowMs = nowMs;
@@ -36,11 +37,6 @@ final class CleanableRange {
         this.limit = limit(state, checkpointed, committed);
         this.committedEnd = Math.min(state.flushed().offset(), state.durable().offset());
         this.segments = state.segments();
-    }
-
-    /** @param cleanedTo offset up to which the log is compacted already */
-    static CleanableRange of(LogState state, long cleanedTo, long nowMs) {
-        return new CleanableRange(state, cleanedTo, nowMs);
     }
 
     /** Returns the offset up to which recovery changes nothing, all records are committed, and all transactions are decided. */

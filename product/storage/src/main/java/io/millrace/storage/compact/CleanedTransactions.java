@@ -1,7 +1,7 @@
 package io.millrace.storage.compact;
 
 import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.storage.segment.AbortedTransaction;
+import io.millrace.storage.AbortedRecords;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,18 +19,18 @@ import org.jspecify.annotations.Nullable;
  * aborted transactions are known before. Used once, by one thread.
  */
 final class CleanedTransactions {
-    private final PriorityQueue<AbortedTransaction> upcoming =
-            new PriorityQueue<>(Comparator.comparingLong(AbortedTransaction::firstOffset));
+    private final PriorityQueue<AbortedRecords> upcoming =
+            new PriorityQueue<>(Comparator.comparingLong(AbortedRecords::firstOffset));
     private final Map<Long, Aborted> aborted = new HashMap<>();
     private final Set<Long> committed = new HashSet<>();
-    private final List<AbortedTransaction> remaining = new ArrayList<>();
+    private final List<AbortedRecords> remaining = new ArrayList<>();
 
     /** An aborted transaction that is open at the present batch, and whether it has batches. */
     private static final class Aborted {
-        private final AbortedTransaction transaction;
+        private final AbortedRecords transaction;
         private boolean seen;
 
-        Aborted(AbortedTransaction transaction) {
+        Aborted(AbortedRecords transaction) {
             this.transaction = transaction;
         }
     }
@@ -40,8 +40,8 @@ final class CleanedTransactions {
      *
      * @param aborted all aborted transactions with records behind the offset
      */
-    CleanedTransactions(List<AbortedTransaction> aborted, long from) {
-        for (AbortedTransaction transaction : aborted) {
+    CleanedTransactions(List<AbortedRecords> aborted, long from) {
+        for (AbortedRecords transaction : aborted) {
             if (transaction.lastOffset() >= from) {
                 upcoming.add(transaction);
             }
@@ -61,7 +61,7 @@ final class CleanedTransactions {
     }
 
     private void begin(long offset) {
-        for (AbortedTransaction next = upcoming.peek();
+        for (AbortedRecords next = upcoming.peek();
                 next != null && next.firstOffset() <= offset;
                 next = upcoming.peek()) {
             aborted.putIfAbsent(next.producerId(), new Aborted(next));
@@ -115,8 +115,8 @@ final class CleanedTransactions {
      * Returns the aborted transactions whose markers were kept since the last call. They belong into the new segment's
      * transaction index.
      */
-    List<AbortedTransaction> takeRemaining() {
-        List<AbortedTransaction> taken = List.copyOf(remaining);
+    List<AbortedRecords> takeRemaining() {
+        List<AbortedRecords> taken = List.copyOf(remaining);
         remaining.clear();
         return taken;
     }

@@ -1,5 +1,6 @@
 package io.millrace.storage.compact;
 
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.log.SegmentList;
@@ -9,7 +10,6 @@ import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.producer.LastRecord;
 import io.millrace.storage.read.LogReader;
 import io.millrace.storage.recovery.SegmentSwap;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.CleanedSegment;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
@@ -123,7 +123,7 @@ final class CleanerRun {
         if (cleanable.cleanableBytes() == 0) {
             throw new CleaningStoppedException("nothing can be compacted yet");
         }
-        List<AbortedTransaction> aborted = UnreadableLogException.reading(
+        List<AbortedRecords> aborted = UnreadableLogException.reading(
                 0, () -> LogReader.abortedTransactions(range.segments(), 0, cleanable.cleanableTo()));
         KeyOffsets keys = keysFor(cleanable);
         scan.collectKeys(range.segments(), cleanable.firstDirtyOffset(), cleanable.cleanableTo(), aborted, keys);

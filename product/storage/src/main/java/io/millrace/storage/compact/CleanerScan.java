@@ -2,8 +2,8 @@ package io.millrace.storage.compact;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.RecordStream;
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.log.SegmentList;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
@@ -78,7 +78,7 @@ final class CleanerScan {
     }
 
     /** Collects the keys of the records in a range of offsets, until the map is full. */
-    void collectKeys(SegmentList segments, long from, long to, List<AbortedTransaction> aborted, KeyOffsets keys)
+    void collectKeys(SegmentList segments, long from, long to, List<AbortedRecords> aborted, KeyOffsets keys)
             throws IOException {
         CleanedTransactions transactions = new CleanedTransactions(aborted, from);
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() < to; i++) {

@@ -186,7 +186,7 @@ public final class LogCleaner {
                 || !state.segments().damageFrom(state.localStartOffset()).isEmpty()) {
             return null;
         }
-        CleanableRange range = CleanableRange.of(state, volume.cleanedOffsets().cleanedTo(id), volume.nowMs());
+        CleanableRange range = new CleanableRange(state, volume.cleanedOffsets().cleanedTo(id), volume.nowMs());
         try {
             CleanableLog cleanable = range.find();
             return cleanable.isDue(range.config().minDirtyRatio()) ? new Candidate(log, range, cleanable) : null;

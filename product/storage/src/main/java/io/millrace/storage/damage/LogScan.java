@@ -377,7 +377,7 @@ final class LogScan {
             LOG.warn(
                     "Rebuilding the damaged transaction index of {}",
                     scanned.log().path());
-            awaited = context.wakeAfter(log.withWriter(writer -> finishIfActive(writer, scanned))
+            awaited = context.wakeAfter(log.runWithWriter(writer -> finishIfActive(writer, scanned))
                     .thenRunAsync(
                             () -> rebuildTransactions(log, scanned),
                             log.volume().helpers()));
@@ -386,11 +386,10 @@ final class LogScan {
     }
 
     /** Only the index of a finished segment can be replaced. */
-    private static LogWriter finishIfActive(LogWriter writer, Segment segment) throws IOException {
+    private static void finishIfActive(LogWriter writer, Segment segment) throws IOException {
         if (!segment.isSealed()) {
             writer.finishActive();
         }
-        return writer;
     }
 
     private static void rebuildTransactions(SegmentedLog log, Segment segment) {

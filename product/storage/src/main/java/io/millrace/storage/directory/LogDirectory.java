@@ -54,7 +54,7 @@ public final class LogDirectory {
         }
         AutoCloseable lock = disk.lock(path.resolve(".lock"));
         try {
-            Volume volume = Volume.open(path, openFiles, config, threads.blocking());
+            Volume volume = new Volume(path, openFiles, config, threads.blocking());
             return new LogDirectory(volume, lock, threads);
         } catch (IOException | RuntimeException e) {
             close(lock);

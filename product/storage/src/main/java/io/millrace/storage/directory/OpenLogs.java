@@ -297,7 +297,7 @@ public final class OpenLogs {
     /** Waits for the journal of the last run, which flushes the log's files by their path. */
     private static CompletableFuture<ClosedFiles> renameFiles(
             LogDirectory directory, TopicIdPartition from, TopicIdPartition to, BooleanSupplier isDeleted) {
-        MaintenanceTask.RenameLog task = new MaintenanceTask.RenameLog(from, to, isDeleted);
+        var task = new MaintenanceTask.RenameLog(from, to, isDeleted, new CompletableFuture<>());
         return directory
                 .whenReplayed()
                 .thenCompose(nothing -> {

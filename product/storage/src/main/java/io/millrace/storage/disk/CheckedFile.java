@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Optional;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * A kind of small file with a checksum, which is read and replaced as a whole.
@@ -69,9 +70,7 @@ public record CheckedFile(int magic, short version) {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = disk.openToWrite(temporary)) {
             channel.truncate(0);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
+            Utils.writeFully(channel, bytes);
             channel.force(true);
         }
         disk.rename(temporary, file);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import org.apache.kafka.common.utils.Utils;
 
 /** Writes files that a log can do without. They are not flushed. */
 public final class OptionalFiles {
@@ -13,9 +14,7 @@ public final class OptionalFiles {
     public static boolean write(Disk disk, Path file, ByteBuffer contents) throws IOException {
         try (FileChannel channel = disk.openToWrite(file)) {
             channel.truncate(0);
-            while (contents.hasRemaining()) {
-                channel.write(contents);
-            }
+            Utils.writeFully(channel, contents);
             return true;
         } catch (IOException e) {
             if (!DiskFault.isDiskFull(e)) {

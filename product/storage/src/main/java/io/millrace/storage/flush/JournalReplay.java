@@ -17,6 +17,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,11 +57,7 @@ public final class JournalReplay {
         this.journal = journal;
         this.settledTo = settledTo;
         this.pathOf = pathOf;
-        this.generations = disk.list(journal).stream()
-                .flatMapToLong(name -> SegmentName.offsetOf(name, SUFFIX).stream())
-                .sorted()
-                .boxed()
-                .toList();
+        this.generations = List.copyOf(SegmentName.offsetsOf(disk.list(journal), SUFFIX));
     }
 
     static Path pathOf(Path journal, long generation) {
@@ -96,7 +93,8 @@ public final class JournalReplay {
         }
         if (!contains(file, entry)) {
             try (FileChannel channel = disk.openToWrite(file)) {
-                write(channel, entry);
+                channel.position(entry.position());
+                Utils.writeFully(channel, entry.bytes().duplicate());
             }
         }
         restored.add(file);
@@ -108,14 +106,6 @@ public final class JournalReplay {
             ByteBuffer present = ByteBuffer.allocate(entry.bytes().remaining());
             return Reads.fully(channel, present, entry.position())
                     && present.flip().equals(entry.bytes());
-        }
-    }
-
-    private static void write(FileChannel channel, JournalEntry entry) throws IOException {
-        ByteBuffer bytes = entry.bytes().duplicate();
-        channel.position(entry.position());
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
         }
     }
 

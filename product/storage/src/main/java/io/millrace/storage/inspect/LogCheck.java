@@ -16,14 +16,13 @@ import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.recovery.SegmentSwap;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.TreeSet;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Verifies all files of one log, to which a running broker may be writing. Used once, by one thread. */
@@ -51,10 +50,7 @@ final class LogCheck {
 
     void run() throws IOException {
         List<String> names = disk.list(log);
-        TreeSet<Long> bases = new TreeSet<>();
-        for (String name : names) {
-            SegmentName.offsetOf(name, SegmentName.LOG).ifPresent(bases::add);
-        }
+        NavigableSet<Long> bases = SegmentName.offsetsOf(names, SegmentName.LOG);
         BatchOrder order = new BatchOrder(gapsUpTo(), this::knownEpoch);
         long indexedUpTo = known == null ? -1 : known.point().recoveryPoint().offset();
         OpenTransactions open = new OpenTransactions(gapsUpTo(), indexedUpTo);
@@ -154,8 +150,7 @@ final class LogCheck {
     }
 
     private void checkEpochs(Path file) throws IOException {
-        String text =
-                StandardCharsets.UTF_8.decode(CheckedFile.readAll(disk, file)).toString();
+        String text = Utils.utf8(CheckedFile.readAll(disk, file));
         LeaderEpochs written = LeaderEpochs.ofText(text).orElse(null);
         if (written == null || !written.asText().equals(text)) {
             report.problem(file, -1, "the file is invalid (only Kafka's tools use it)");

@@ -15,13 +15,13 @@ import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import org.apache.kafka.common.utils.Utils;
 
 /** Reports the contents of a log's files, one file after the other. */
 public final class LogDump {
@@ -165,8 +165,7 @@ public final class LogDump {
     }
 
     private void epochs(Path file) throws IOException {
-        String text =
-                StandardCharsets.UTF_8.decode(CheckedFile.readAll(disk, file)).toString();
+        String text = Utils.utf8(CheckedFile.readAll(disk, file));
         Optional<LeaderEpochs> epochs = LeaderEpochs.ofText(text);
         if (epochs.isEmpty()) {
             problem(file, -1, "the leader epochs cannot be read");

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,13 +21,19 @@ public final class PartitionMetadata {
 
     private PartitionMetadata() {}
 
+    /** Creates the directory of a log that has no files yet, with this file in it. */
+    public static void createLog(Volume volume, Path directory, Uuid topicId) throws IOException {
+        Disk disk = volume.disk();
+        disk.createDirectories(directory);
+        write(disk, directory, topicId);
+        flush(disk, directory);
+        disk.syncDirectory(volume.topics());
+    }
+
     /** Writes the file. It is durable after {@link #flush}. */
     public static void write(Disk disk, Path directory, Uuid topicId) throws IOException {
         try (FileChannel channel = disk.openToWrite(directory.resolve(NAME))) {
-            ByteBuffer bytes = bytes(topicId);
-            while (bytes.hasRemaining()) {
-                channel.write(bytes);
-            }
+            Utils.writeFully(channel, bytes(topicId));
         }
     }
 
@@ -80,6 +87,6 @@ public final class PartitionMetadata {
     }
 
     private static String text(Disk disk, Path file) throws IOException {
-        return StandardCharsets.UTF_8.decode(CheckedFile.readAll(disk, file)).toString();
+        return Utils.utf8(CheckedFile.readAll(disk, file));
     }
 }

@@ -66,7 +66,8 @@ public final class Volume {
     /** Free bytes above the reserve at the last check, less the bytes written since. */
     private final AtomicLong remainingSpace = new AtomicLong();
 
-    private Volume(Path path, OpenFiles openFiles, LogStoreConfig config, Executor helpers) throws IOException {
+    /** Opens a log directory that the caller has locked. */
+    public Volume(Path path, OpenFiles openFiles, LogStoreConfig config, Executor helpers) throws IOException {
         this.path = path;
         this.disk = openFiles.disk();
         this.openFiles = openFiles;
@@ -81,12 +82,6 @@ public final class Volume {
         this.names = new LogDirectoryNames(ignoresCase, disk.list(topics()));
         this.cleanedOffsets = CleanedOffsets.in(disk, path);
         this.preallocator = config.preallocates() ? disk.preallocator(path) : Optional.empty();
-    }
-
-    /** Opens a log directory that the caller has locked. */
-    public static Volume open(Path path, OpenFiles openFiles, LogStoreConfig config, Executor helpers)
-            throws IOException {
-        return new Volume(path, openFiles, config, helpers);
     }
 
     /**

@@ -45,7 +45,7 @@ final class DeletedLogs {
     void forgetCompaction() throws IOException {
         tasks.stream()
                 .filter(this::leavesDirectory)
-                .forEach(task -> volume.cleanedOffsets().remove(task.partition));
+                .forEach(task -> volume.cleanedOffsets().remove(task.partition()));
         try {
             volume.cleanedOffsets().save();
         } catch (IOException e) {
@@ -59,31 +59,31 @@ final class DeletedLogs {
 
     /** False if only a future log is deleted, beside the partition's current one. */
     boolean leavesDirectory(MaintenanceTask.DeleteLog task) {
-        return !task.isFutureLog || !volume.has(task.partition);
+        return !task.isFutureLog() || !volume.has(task.partition());
     }
 
     private boolean rename(MaintenanceTask.DeleteLog task) throws IOException {
-        if (!disk.exists(task.path)) {
+        if (!disk.exists(task.path())) {
             return false;
         }
-        if (task.keptIn != null) {
-            ReturnedLogs.keep(volume, task.path, task.keptIn);
+        if (task.keptIn() != null) {
+            ReturnedLogs.keep(volume, task.path(), task.keptIn());
             return true;
         }
-        if (ReturnedLogs.keepIfOtherTopic(volume, task.partition, task.path)) {
+        if (ReturnedLogs.keepIfOtherTopic(volume, task.partition(), task.path())) {
             return true;
         }
-        Path renamed = volume.newDeletedPath(task.path);
-        disk.rename(task.path, renamed);
-        deletes.add(renamed, volume.nowMs() + task.delayMs);
+        Path renamed = volume.newDeletedPath(task.path());
+        disk.rename(task.path(), renamed);
+        deletes.add(renamed, volume.nowMs() + task.delayMs());
         return true;
     }
 
     /** Completes the deletions. Their new names must be durable. */
     void complete() {
         List<MaintenanceTask.DeleteLog> done = takeAll();
-        done.forEach(task -> volume.releasePath(task.path));
-        done.forEach(task -> task.done.complete(null));
+        done.forEach(task -> volume.releasePath(task.path()));
+        done.forEach(task -> task.done().complete(null));
     }
 
     List<MaintenanceTask.DeleteLog> takeAll() {

@@ -17,7 +17,6 @@ import io.millrace.storage.recovery.SegmentSwap;
 import io.millrace.storage.recovery.StartMark;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
-import io.millrace.storage.work.Inbox;
 import io.millrace.storage.work.Worker;
 import io.millrace.storage.work.Workers;
 import java.io.IOException;
@@ -28,6 +27,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 public final class LogMaintenance implements Worker.Step {
     private final Volume volume;
     private final Disk disk;
-    private final Inbox<MaintenanceTask> inbox = new Inbox<>(MaintenanceTask.class);
+    private final Queue<MaintenanceTask> inbox = new ConcurrentLinkedQueue<>();
     private final PendingCheckpoint checkpoint;
     private final PendingDeletes deletes;
     private final DeletedLogs deletedLogs;
@@ -71,7 +72,7 @@ public final class LogMaintenance implements Worker.Step {
     }
 
     public void put(MaintenanceTask task) {
-        inbox.put(task);
+        inbox.add(task);
         worker.wake();
     }
 
@@ -114,7 +115,7 @@ public final class LogMaintenance implements Worker.Step {
     public boolean run() {
         int taken = 0;
         @Nullable MaintenanceTask task;
-        while ((task = inbox.take()) != null) {
+        while ((task = inbox.poll()) != null) {
             taken++;
             startOrRefuse(task);
         }
@@ -148,22 +149,22 @@ public final class LogMaintenance implements Worker.Step {
             case MaintenanceTask.Truncate truncate -> truncations.add(truncate);
             case MaintenanceTask.DeleteLog delete -> {
                 if (deletedLogs.leavesDirectory(delete)) {
-                    checkpoint.remove(delete.partition);
+                    checkpoint.remove(delete.partition());
                 }
                 deletedLogs.add(delete);
             }
             case MaintenanceTask.RenameLog rename -> renamedLogs.add(rename);
-            case MaintenanceTask.Run run -> run.task.run();
+            case MaintenanceTask.Run run -> run.task().run();
         }
     }
 
     private void refuse(MaintenanceTask task) {
         switch (task) {
-            case MaintenanceTask.AdvanceStart newStart -> newStart.done.completeExceptionally(volume.offline());
-            case MaintenanceTask.DeleteLog delete -> delete.done.completeExceptionally(volume.offline());
-            case MaintenanceTask.ReplaceSegments replace -> replace.done.completeExceptionally(volume.offline());
-            case MaintenanceTask.Truncate truncate -> truncate.done.completeExceptionally(volume.offline());
-            case MaintenanceTask.RenameLog rename -> rename.done.completeExceptionally(volume.offline());
+            case MaintenanceTask.AdvanceStart newStart -> newStart.done().completeExceptionally(volume.offline());
+            case MaintenanceTask.DeleteLog delete -> delete.done().completeExceptionally(volume.offline());
+            case MaintenanceTask.ReplaceSegments replace -> replace.done().completeExceptionally(volume.offline());
+            case MaintenanceTask.Truncate truncate -> truncate.done().completeExceptionally(volume.offline());
+            case MaintenanceTask.RenameLog rename -> rename.done().completeExceptionally(volume.offline());
             case MaintenanceTask.SaveLog _, MaintenanceTask.SaveProducers _, MaintenanceTask.Run _ -> {}
         }
     }
@@ -195,7 +196,7 @@ public final class LogMaintenance implements Worker.Step {
             start(delete);
         }
         for (MaintenanceTask.AdvanceStart newStart : newStarts) {
-            if (!newStart.deleted.isEmpty()) {
+            if (!newStart.deleted().isEmpty()) {
                 makeIndependent(newStart);
             }
         }
@@ -209,8 +210,8 @@ public final class LogMaintenance implements Worker.Step {
         saved.clear();
         for (MaintenanceTask.AdvanceStart newStart : newStarts) {
             deleteSegments(newStart);
-            checkpoint.listSegments(newStart.log);
-            newStart.done.complete(newStart.log.logStartOffset());
+            checkpoint.listSegments(newStart.log());
+            newStart.done().complete(newStart.log().logStartOffset());
         }
         newStarts.clear();
         deletedLogs.rename();
@@ -225,16 +226,16 @@ public final class LogMaintenance implements Worker.Step {
      * Saves what the remaining segments need from those to be deleted. On a full volume, indexes of the latter make room for it.
      */
     private void makeIndependent(MaintenanceTask.AdvanceStart newStart) throws IOException {
-        Path path = newStart.log.path();
+        Path path = newStart.log().path();
         try {
-            ProducerLoader.makeIndependent(volume, path, newStart.deleted, newStart.firstBaseOffset);
+            ProducerLoader.makeIndependent(volume, path, newStart.deleted(), newStart.firstBaseOffset());
         } catch (IOException e) {
             if (!DiskFault.isDiskFull(e)) {
                 throw e;
             }
             deleteIndexes(newStart);
             deletes.freeAll();
-            ProducerLoader.makeIndependent(volume, path, newStart.deleted, newStart.firstBaseOffset);
+            ProducerLoader.makeIndependent(volume, path, newStart.deleted(), newStart.firstBaseOffset());
         }
     }
 
@@ -260,11 +261,11 @@ public final class LogMaintenance implements Worker.Step {
 
     /** Without the checkpoint, a power failure must not bring a segment back whose successor stays deleted: the log would have a gap. */
     private void deleteSegmentsInOrder(MaintenanceTask.AdvanceStart newStart) throws IOException {
-        if (!newStart.deleted.isEmpty() && disk.exists(newStart.log.path())) {
+        if (!newStart.deleted().isEmpty() && disk.exists(newStart.log().path())) {
             deleteIndexes(newStart); // some file systems need space for a name
-            StartMark.raise(disk, newStart.log.path(), newStart.firstBaseOffset);
+            StartMark.raise(disk, newStart.log().path(), newStart.firstBaseOffset());
         }
-        for (Segment segment : newStart.deleted) {
+        for (Segment segment : newStart.deleted()) {
             if (disk.exists(SegmentName.path(segment.directory(), segment.baseOffset(), SegmentName.LOG))) {
                 disk.syncDirectory(segment.directory());
             }
@@ -273,16 +274,16 @@ public final class LogMaintenance implements Worker.Step {
     }
 
     private void deleteIndexes(MaintenanceTask.AdvanceStart newStart) throws IOException {
-        Path path = newStart.log.path();
-        for (Segment segment : newStart.deleted) {
+        Path path = newStart.log().path();
+        for (Segment segment : newStart.deleted()) {
             disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.OFFSET_INDEX));
             disk.delete(SegmentName.path(path, segment.baseOffset(), SegmentName.TIME_INDEX));
         }
     }
 
     private void deleteSegments(MaintenanceTask.AdvanceStart newStart) throws IOException {
-        for (Segment segment : newStart.deleted) {
-            deletes.add(segment, volume.nowMs() + newStart.log.config().fileDeleteDelayMs());
+        for (Segment segment : newStart.deleted()) {
+            deletes.add(segment, volume.nowMs() + newStart.log().config().fileDeleteDelayMs());
         }
     }
 
@@ -292,30 +293,32 @@ public final class LogMaintenance implements Worker.Step {
             return;
         }
         Map<TopicIdPartition, Checkpoint.Point> targets = new HashMap<>();
-        truncations.forEach(each -> targets.put(each.log.partition(), each.target));
+        truncations.forEach(each -> targets.put(each.log().partition(), each.target()));
         checkpoint.truncating();
         LogTruncationFiles.prepare(disk, volume, targets);
         for (MaintenanceTask.Truncate each : truncations) {
-            TopicIdPartition log = each.log.partition();
-            int indexIntervalBytes = each.log.config().indexIntervalBytes();
+            TopicIdPartition log = each.log().partition();
+            int indexIntervalBytes = each.log().config().indexIntervalBytes();
             checkpoint.put(
                     log,
                     LogTruncationFiles.truncate(
-                            volume.openFiles(), each.log.path(), each.target, indexIntervalBytes, false));
-            volume.cleanedOffsets().truncateTo(log, each.target.recoveryPoint().offset());
-            if (each.target.start().hasEvicted()) {
-                writeEpochs(each.log, each.target.epochs());
+                            volume.openFiles(), each.log().path(), each.target(), indexIntervalBytes, false));
+            volume.cleanedOffsets()
+                    .truncateTo(log, each.target().recoveryPoint().offset());
+            if (each.target().start().hasEvicted()) {
+                writeEpochs(each.log(), each.target().epochs());
             }
         }
         checkpoint.truncated();
         checkpoint.write();
         LogTruncationFiles.finish(disk, volume.path());
-        truncations.forEach(each -> each.done.complete(checkpoint.get(each.log.partition())));
+        truncations.forEach(
+                each -> each.done().complete(checkpoint.get(each.log().partition())));
         truncations.clear();
     }
 
     private void advanceStart(MaintenanceTask.AdvanceStart newStart) throws IOException {
-        LogState log = newStart.log;
+        LogState log = newStart.log();
         if (log.hasNewDirectory()) {
             PartitionMetadata.flush(disk, log.path());
             disk.syncDirectory(log.path());
@@ -360,27 +363,28 @@ public final class LogMaintenance implements Worker.Step {
     }
 
     private void saveProducers(MaintenanceTask.SaveProducers save) throws IOException {
-        if (save.log.refusal() == null) {
-            boolean compacted = save.log.config().cleanup().compacts()
-                    || volume.cleanedOffsets().cleanedTo(save.log.partition()) > 0;
+        if (save.log().refusal() == null) {
+            boolean compacted = save.log().config().cleanup().compacts()
+                    || volume.cleanedOffsets().cleanedTo(save.log().partition()) > 0;
             ProducerSnapshots.save(disk, save, compacted);
         }
     }
 
     private void replaceSegments(MaintenanceTask.ReplaceSegments replace) throws IOException {
         try {
-            SegmentSwap.run(disk, replace.replaced, replace.by, volume.nowMs())
+            SegmentSwap.run(disk, replace.replaced(), replace.by(), volume.nowMs())
                     .ifPresent(kept -> deletes.add(kept.path(), kept.untilMs()));
-            long atMs = volume.nowMs() + replace.log.config().fileDeleteDelayMs();
-            for (Segment segment : replace.replaced.subList(1, replace.replaced.size())) {
+            long atMs = volume.nowMs() + replace.log().config().fileDeleteDelayMs();
+            for (Segment segment :
+                    replace.replaced().subList(1, replace.replaced().size())) {
                 deletes.add(segment, atMs);
             }
-            SegmentSwap.finish(disk, replace.by.directory());
-            replace.log.savedSegments(SealedSegments.NONE);
-            checkpoint.listSegments(replace.log);
-            replace.done.complete(true);
+            SegmentSwap.finish(disk, replace.by().directory());
+            replace.log().savedSegments(SealedSegments.NONE);
+            checkpoint.listSegments(replace.log());
+            replace.done().complete(true);
         } catch (IOException | RuntimeException e) {
-            replace.done.completeExceptionally(volume.offline());
+            replace.done().completeExceptionally(volume.offline());
             throw e;
         }
     }

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -29,12 +28,7 @@ public final class ProducerSnapshots {
 
     /** Returns the offsets of all snapshots, in ascending order. */
     private static List<Long> offsets(Disk disk, Path log) throws IOException {
-        List<Long> offsets = new ArrayList<>();
-        for (String name : disk.list(log)) {
-            SegmentName.offsetOf(name, SegmentName.SNAPSHOT).ifPresent(offsets::add);
-        }
-        offsets.sort(null);
-        return offsets;
+        return List.copyOf(SegmentName.offsetsOf(disk.list(log), SegmentName.SNAPSHOT));
     }
 
     /** Returns the largest offset up to a limit, -1 without one. */
@@ -60,14 +54,14 @@ public final class ProducerSnapshots {
      * @param compacted whether compaction may remove batches of the log, or has removed some
      */
     static void save(Disk disk, MaintenanceTask.SaveProducers task, boolean compacted) throws IOException {
-        Path log = task.log.path();
-        if (!write(disk, SegmentName.path(log, task.offset, SegmentName.SNAPSHOT), task.snapshot)) {
+        Path log = task.log().path();
+        if (!write(disk, SegmentName.path(log, task.offset(), SegmentName.SNAPSHOT), task.snapshot())) {
             return;
         }
         if (compacted) {
-            flush(disk, log, task.offset);
+            flush(disk, log, task.offset());
         }
-        deleteOld(disk, task.log, compacted);
+        deleteOld(disk, task.log(), compacted);
     }
 
     /** Returns false without space. An existing snapshot must survive a crash: the batches before it may be gone. */

@@ -32,17 +32,17 @@ final class RenamedLogs {
     }
 
     void add(RenameLog task) throws IOException {
-        Path path = volume.pathOf(task.from);
-        ReturnedLogs.keepIfOtherTopic(volume, task.from, path);
-        if (!disk.exists(path) && checkpoint.get(task.from).lostBehind(0).offset() > 0) {
+        Path path = volume.pathOf(task.from());
+        ReturnedLogs.keepIfOtherTopic(volume, task.from(), path);
+        if (!disk.exists(path) && checkpoint.get(task.from()).lostBehind(0).offset() > 0) {
             disk.createDirectories(path); // the disk has lost it, and the entry must get the new name
         }
         if (disk.exists(path)) {
             tasks.add(task);
         } else {
-            checkpoint.remove(task.from);
+            checkpoint.remove(task.from());
             volume.releasePath(path);
-            task.done.complete(Optional.empty());
+            task.done().complete(Optional.empty());
         }
     }
 
@@ -51,16 +51,16 @@ final class RenamedLogs {
         List<DeleteLog> deletions = new ArrayList<>();
         for (Iterator<RenameLog> each = tasks.iterator(); each.hasNext(); ) {
             RenameLog task = each.next();
-            if (task.isDeleted.getAsBoolean()) {
+            if (task.isDeleted().getAsBoolean()) {
                 each.remove();
-                DeleteLog from = DeleteLog.of(task.from, volume.pathOf(task.from), 0);
-                DeleteLog to = DeleteLog.of(task.to, volume.pathOf(task.to), 0);
+                DeleteLog from = DeleteLog.of(task.from(), volume.pathOf(task.from()), 0);
+                DeleteLog to = DeleteLog.of(task.to(), volume.pathOf(task.to()), 0);
                 deletions.addAll(List.of(from, to));
-                var _ = CompletableFuture.allOf(from.done, to.done).whenComplete((_, failure) -> {
+                var _ = CompletableFuture.allOf(from.done(), to.done()).whenComplete((_, failure) -> {
                     if (failure == null) {
-                        task.done.complete(Optional.empty());
+                        task.done().complete(Optional.empty());
                     } else {
-                        task.done.completeExceptionally(failure);
+                        task.done().completeExceptionally(failure);
                     }
                 });
             }
@@ -73,30 +73,31 @@ final class RenamedLogs {
             return;
         }
         List<RenameLog> open = tasks.stream()
-                .filter(task -> disk.exists(volume.pathOf(task.from)))
+                .filter(task -> disk.exists(volume.pathOf(task.from())))
                 .toList();
         for (RenameLog task : open) {
-            checkpoint.copy(task.from, task.to);
-            volume.cleanedOffsets().copy(task.from, task.to);
+            checkpoint.copy(task.from(), task.to());
+            volume.cleanedOffsets().copy(task.from(), task.to());
         }
         save();
         for (RenameLog task : open) {
             if (task.changesId()) {
-                PartitionMetadata.replace(disk, volume.pathOf(task.from), task.to.topicId());
+                PartitionMetadata.replace(
+                        disk, volume.pathOf(task.from()), task.to().topicId());
             }
-            disk.rename(volume.pathOf(task.from), volume.pathOf(task.to));
+            disk.rename(volume.pathOf(task.from()), volume.pathOf(task.to()));
         }
         disk.syncDirectory(volume.topics());
         for (RenameLog task : tasks) {
-            checkpoint.remove(task.from);
+            checkpoint.remove(task.from());
             if (task.changesId()) {
-                volume.cleanedOffsets().remove(task.from);
+                volume.cleanedOffsets().remove(task.from());
             }
         }
         save(); // before another log can take an old name
         for (RenameLog task : takeAll()) {
-            volume.releasePath(volume.pathOf(task.from));
-            task.done.complete(Optional.of(checkpoint.get(task.to)));
+            volume.releasePath(volume.pathOf(task.from()));
+            task.done().complete(Optional.of(checkpoint.get(task.to())));
         }
     }
 

@@ -27,6 +27,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -109,9 +110,7 @@ final class FutureLog {
 
     private void createFile(long offset, String suffix, ByteBuffer contents) throws IOException {
         try (FileChannel channel = disk.openToWrite(SegmentName.path(path, offset, suffix))) {
-            while (contents.hasRemaining()) {
-                channel.write(contents);
-            }
+            Utils.writeFully(channel, contents);
             channel.force(true);
         }
     }
@@ -144,7 +143,7 @@ final class FutureLog {
         open.reconfigure(configFor(batches.remaining()));
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
         unflushedBytes += batches.remaining();
-        open.append(new LogAppend(batches, -1, LogAppend.Origin.REPLICATION, outcome::complete));
+        open.submit(new LogAppend(batches, -1, LogAppend.Origin.REPLICATION, outcome::complete));
         if (unflushedBytes >= FLUSH_INTERVAL_BYTES) {
             unflushedBytes = 0;
             open.requestFlush();
@@ -171,11 +170,8 @@ final class FutureLog {
     }
 
     /** See {@link LogWriter#skipTo}. */
-    CompletableFuture<LogWriter> skipTo(long offset) {
-        return opened().withWriter(writer -> {
-            writer.skipTo(offset);
-            return writer;
-        });
+    CompletableFuture<?> skipTo(long offset) {
+        return opened().runWithWriter(writer -> writer.skipTo(offset));
     }
 
     /** The state of the paused source that its batches do not contain. */

@@ -329,10 +329,7 @@ public final class LogDirMove {
         Path path = source.state().path();
         try {
             if (!disk.exists(path)) {
-                disk.createDirectories(path);
-                PartitionMetadata.write(disk, path, partition().topicId());
-                PartitionMetadata.flush(disk, path);
-                disk.syncDirectory(source.volume().topics());
+                PartitionMetadata.createLog(source.volume(), path, partition().topicId());
             }
             generation.staying().write(disk, path);
             futureLog.deleteRenamed();

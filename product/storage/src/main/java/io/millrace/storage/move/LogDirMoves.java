@@ -2,7 +2,6 @@ package io.millrace.storage.move;
 
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogPosition;
-import io.millrace.storage.LogSnapshot;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.append.LogDirWorkers;
@@ -13,7 +12,6 @@ import io.millrace.storage.maintenance.MaintenanceTask;
 import io.millrace.storage.partition.LogOperations;
 import io.millrace.storage.partition.LogTruncation;
 import io.millrace.storage.partition.RelocatableLog;
-import io.millrace.storage.work.Inbox;
 import io.millrace.storage.work.Worker;
 import io.millrace.storage.work.Workers;
 import io.millrace.system.LeakyBucket;
@@ -27,6 +25,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +46,7 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
     private final OpenLogDirs directories;
     private final LogStoreConfig config;
     private final Workers workers;
-    private final Inbox<Turn> inbox = new Inbox<>(Turn.class);
+    private final Queue<Runnable> inbox = new ConcurrentLinkedQueue<>();
     private final Map<TopicIdPartition, LogDirMove> moves = new ConcurrentHashMap<>();
     private final Map<TopicIdPartition, LogTruncation> truncations = new ConcurrentHashMap<>();
     private @Nullable Worker worker;
@@ -59,14 +58,6 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
     private long bytesPerSecondMax = Long.MAX_VALUE;
     private int copying;
 
-    private static final class Turn extends Inbox.Item {
-        private final Runnable task;
-
-        Turn(Runnable task) {
-            this.task = task;
-        }
-    }
-
     public LogDirMoves(OpenLogDirs directories, LogStoreConfig config, Workers workers) {
         this.directories = directories;
         this.config = config;
@@ -75,7 +66,7 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
 
     /** Runs something on the thread of the moves. */
     void put(Runnable task) {
-        inbox.put(new Turn(task));
+        inbox.add(task);
         worker().wake();
     }
 
@@ -90,11 +81,11 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
 
     @Override
     public boolean run() {
-        Turn turn = inbox.take();
-        if (turn != null) {
-            turn.task.run();
+        Runnable task = inbox.poll();
+        if (task != null) {
+            task.run();
         }
-        return turn != null;
+        return task != null;
     }
 
     @Override
@@ -158,31 +149,7 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
     }
 
     @Override
-    public CompletableFuture<LogPosition> truncate(RelocatableLog log, long offset) {
-        return start(new LogTruncation(log, offset, false));
-    }
-
-    @Override
-    public CompletableFuture<LogPosition> restart(RelocatableLog log, long offset) {
-        return start(new LogTruncation(log, offset, true));
-    }
-
-    @Override
-    public CompletableFuture<LogPosition> restart(RelocatableLog log, LogSnapshot snapshot) {
-        return start(new LogTruncation(log, snapshot));
-    }
-
-    @Override
-    public CompletableFuture<LogPosition> reload(RelocatableLog log) {
-        return start(new LogTruncation(log, LogTruncation.RELOAD, false));
-    }
-
-    @Override
-    public CompletableFuture<LogPosition> skipLostEnd(RelocatableLog log) {
-        return start(new LogTruncation(log, LogTruncation.SKIP_LOST_END, false));
-    }
-
-    private CompletableFuture<LogPosition> start(LogTruncation truncation) {
+    public CompletableFuture<LogPosition> start(LogTruncation truncation) {
         put(() -> startWhenPossible(truncation));
         return truncation.done();
     }

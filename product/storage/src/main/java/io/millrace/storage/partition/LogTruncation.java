@@ -15,7 +15,6 @@ import io.millrace.storage.recovery.LogTruncationFiles;
 import io.millrace.system.OsError;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -36,10 +35,10 @@ public final class LogTruncation {
     private static final Logger LOG = LoggerFactory.getLogger(LogTruncation.class);
 
     /** The offset of a truncation that removes nothing, and only opens the log again. */
-    public static final long RELOAD = Long.MIN_VALUE;
+    static final long RELOAD = Long.MIN_VALUE;
 
     /** The offset of a truncation that removes nothing, and lets the log continue at its lost end. */
-    public static final long SKIP_LOST_END = RELOAD + 1;
+    static final long SKIP_LOST_END = RELOAD + 1;
 
     private final RelocatableLog log;
     private final long offset;
@@ -49,12 +48,12 @@ public final class LogTruncation {
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     /** @param deletesAll whether all records are deleted, and the log continues at the offset even if that is behind its end */
-    public LogTruncation(RelocatableLog log, long offset, boolean deletesAll) {
+    LogTruncation(RelocatableLog log, long offset, boolean deletesAll) {
         this(log, offset, deletesAll, null);
     }
 
     /** Makes a truncation that deletes all records, and continues at a snapshot. */
-    public LogTruncation(RelocatableLog log, LogSnapshot snapshot) {
+    LogTruncation(RelocatableLog log, LogSnapshot snapshot) {
         this(log, snapshot.offset(), true, snapshot);
     }
 
@@ -135,13 +134,15 @@ public final class LogTruncation {
                 if (offset == 0) {
                     return CompletableFuture.completedFuture(target);
                 }
-                createDirectory(before);
+                // A log without records needs files to preserve its start offset.
+                PartitionMetadata.createLog(
+                        before.volume(), state.path(), partition().topicId());
             }
             if (snapshot != null) {
                 LogTruncationFiles.prepareProducers(disk, state.path(), snapshot);
             }
             before.giveUpFrom(target.recoveryPoint());
-            MaintenanceTask.Truncate task = new MaintenanceTask.Truncate(state, target);
+            var task = new MaintenanceTask.Truncate(state, target, new CompletableFuture<>());
             before.directory().maintenance().put(task);
             return task.done();
         } catch (IOException e) {
@@ -166,16 +167,6 @@ public final class LogTruncation {
                 ? LogTruncationFiles.emptyAt(offset)
                 : LogTruncationFiles.truncatedTo(
                         disk, state, offset == RELOAD ? state.end().offset() : offset);
-    }
-
-    /** Gives a log without records the files that preserve its start offset. */
-    private static void createDirectory(SegmentedLog before) throws IOException {
-        Disk disk = before.volume().disk();
-        Path path = before.state().path();
-        disk.createDirectories(path);
-        PartitionMetadata.write(disk, path, before.partition().topicId());
-        PartitionMetadata.flush(disk, path);
-        disk.syncDirectory(before.volume().topics());
     }
 
     private SegmentedLog reopen(SegmentedLog before, Point point) {

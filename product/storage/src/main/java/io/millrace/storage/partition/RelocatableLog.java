@@ -280,7 +280,7 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public CompletableFuture<LogPosition> skipLostEnd() {
-        return operations.skipLostEnd(this);
+        return operations.start(new LogTruncation(this, LogTruncation.SKIP_LOST_END, false));
     }
 
     @Override
@@ -331,18 +331,18 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public CompletableFuture<LogPosition> truncate(long offset) {
-        return operations.truncate(this, offset);
+        return operations.start(new LogTruncation(this, offset, false));
     }
 
     @Override
     public CompletableFuture<LogPosition> restart(long offset) {
-        return operations.restart(this, offset);
+        return operations.start(new LogTruncation(this, offset, true));
     }
 
     @Override
     public CompletableFuture<LogPosition> restart(LogSnapshot snapshot) {
         return ProducerSnapshot.isValid(snapshot.producers().slice())
-                ? operations.restart(this, snapshot)
+                ? operations.start(new LogTruncation(this, snapshot))
                 : CompletableFuture.failedFuture(new CorruptRecordException(
                         "the producer snapshot of " + partition() + " at offset " + snapshot.offset() + " is damaged"));
     }
@@ -359,7 +359,9 @@ public final class RelocatableLog implements PartitionLog {
 
     /** Opens the log again, so that producers and transactions are loaded from its batches. Appends wait meanwhile. */
     public CompletableFuture<Void> reload() {
-        return operations.reload(this).thenRun(() -> {});
+        return operations
+                .start(new LogTruncation(this, LogTruncation.RELOAD, false))
+                .thenRun(() -> {});
     }
 
     @Override

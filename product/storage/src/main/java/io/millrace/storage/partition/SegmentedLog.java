@@ -26,7 +26,6 @@ import io.millrace.storage.read.LogReader;
 import io.millrace.storage.read.TimestampLookup;
 import io.millrace.storage.recovery.LogLoader;
 import io.millrace.storage.recovery.RecoveredLog;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentWriter;
 import io.millrace.storage.verification.Verifications;
@@ -126,12 +125,8 @@ public final class SegmentedLog {
         state.listen(listener);
     }
 
-    public void append(LogAppend append) {
-        submit(append);
-    }
-
-    /** Queues an append, like {@link #append}. The caller can take the returned task back. */
-    AppendTask submit(LogAppend append) {
+    /** Queues an append. The caller can take the returned task back. */
+    public AppendTask submit(LogAppend append) {
         AppendTask task = new AppendTask(writer, append);
         boolean isMemory = state.config().durability() == LogConfig.Durability.MEMORY;
         if (isMemory && append.origin() != LogAppend.Origin.COORDINATOR && !appendNeedsAFlush()) {
@@ -147,7 +142,7 @@ public final class SegmentedLog {
         return state.segments().isEmpty() && directory.volume().cleanedOffsets().hasStaleEntry(state.partition());
     }
 
-    /** Queues an append, like {@link #append}, and never runs it on the calling thread. */
+    /** Queues an append, like {@link #submit}, and never runs it on the calling thread. */
     void queue(LogAppend append) {
         writer.tasks().put(new AppendTask(writer, append));
     }
@@ -164,11 +159,11 @@ public final class SegmentedLog {
     }
 
     /** A use of the log's writer without a result. */
-    private interface WriterAction {
+    public interface WriterAction {
         void run(LogWriter log) throws IOException;
     }
 
-    private CompletableFuture<?> runWithWriter(WriterAction action) {
+    public CompletableFuture<?> runWithWriter(WriterAction action) {
         return withWriter(log -> {
             action.run(log);
             return log;
@@ -282,9 +277,7 @@ public final class SegmentedLog {
     }
 
     List<AbortedRecords> abortedTransactions(long fromOffset, long toOffset) {
-        return reader.abortedTransactions(fromOffset, toOffset).stream()
-                .map(AbortedTransaction::records)
-                .toList();
+        return reader.abortedTransactions(fromOffset, toOffset);
     }
 
     Verifications verifications() {

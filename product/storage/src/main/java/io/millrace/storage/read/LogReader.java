@@ -1,5 +1,6 @@
 package io.millrace.storage.read;
 
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
@@ -10,7 +11,6 @@ import io.millrace.storage.log.LogStart;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
 import io.millrace.storage.segment.TransactionIndex;
@@ -199,7 +199,7 @@ public final class LogReader {
     }
 
     /** See {@link PartitionLog#abortedTransactions}. */
-    public List<AbortedTransaction> abortedTransactions(long from, long to) {
+    public List<AbortedRecords> abortedTransactions(long from, long to) {
         while (true) {
             SegmentList seen = state.segments();
             long localStart = state.localStartOffset();
@@ -236,9 +236,9 @@ public final class LogReader {
     }
 
     /** Returns the aborted transactions that have records in a range of offsets, from the indexes of the segments. */
-    public static List<AbortedTransaction> abortedTransactions(SegmentList segments, long from, long to)
+    public static List<AbortedRecords> abortedTransactions(SegmentList segments, long from, long to)
             throws IOException {
-        List<AbortedTransaction> found = List.of();
+        List<AbortedRecords> found = List.of();
         for (int i = Math.max(0, segments.floor(from)); i < segments.size(); i++) {
             TransactionIndex index = segments.get(i).transactions();
             if (!index.isEmpty()) {

@@ -13,7 +13,6 @@ import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.ProducerLoader;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
 import java.io.FilterInputStream;
@@ -131,9 +130,7 @@ public final class SegmentExport {
                 : segment.batchWithMaxTimestamp(position, size)
                         .map(Segment.FoundBatch::maxTimestampMs)
                         .orElse(-1L);
-        List<AbortedRecords> aborted = LogReader.abortedTransactions(segments, offset, end).stream()
-                .map(AbortedTransaction::records)
-                .toList();
+        List<AbortedRecords> aborted = LogReader.abortedTransactions(segments, offset, end);
         LogSnapshot snapshot = new LogSnapshot(
                 end,
                 state.visibleEpochs().truncatedTo(end).asList(),

@@ -29,7 +29,6 @@ import io.millrace.storage.segment.SegmentRecovery.Recovered;
 import io.millrace.storage.segment.SegmentRecovery.Trusted;
 import io.millrace.storage.segment.SegmentWriter;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -153,11 +153,8 @@ public final class LogLoader {
     /** Loads segments and epochs, and returns the offsets of the producer snapshots. */
     private NavigableSet<Long> load(Checkpoint.Point entry) throws IOException {
         List<String> names = SegmentSwap.recover(disk, path);
-        TreeSet<Long> bases = new TreeSet<>();
-        for (String name : names) {
-            SegmentName.offsetOf(name, SegmentName.LOG).ifPresent(bases::add);
-            SegmentName.offsetOf(name, SegmentName.TXN_INDEX).ifPresent(transactionIndexes::add);
-        }
+        NavigableSet<Long> bases = SegmentName.offsetsOf(names, SegmentName.LOG);
+        transactionIndexes.addAll(SegmentName.offsetsOf(names, SegmentName.TXN_INDEX));
         Checkpoint.Point point = compareFiles(entry, names, bases);
         deleteStrayFiles(names, bases);
         markedIncomplete = IncompleteProducers.offsetIn(names);
@@ -236,8 +233,7 @@ public final class LogLoader {
         if (!config.tiering().enabled() || bases.isEmpty() || !disk.exists(file)) {
             return LeaderEpochs.NONE;
         }
-        String text =
-                StandardCharsets.UTF_8.decode(CheckedFile.readAll(disk, file)).toString();
+        String text = Utils.utf8(CheckedFile.readAll(disk, file));
         return LeaderEpochs.ofText(text).orElse(LeaderEpochs.NONE).truncatedTo(bases.first());
     }
 

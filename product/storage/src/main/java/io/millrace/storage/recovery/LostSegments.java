@@ -63,7 +63,7 @@ final class LostSegments {
             return damaged;
         }
         listed.values().forEach(each -> expected.addAll(List.of(each.baseOffset(), each.endOffset())));
-        names.forEach(name -> SegmentName.offsetOf(name, SegmentName.TIME_INDEX).ifPresent(expected::add));
+        expected.addAll(SegmentName.offsetsOf(names, SegmentName.TIME_INDEX));
         expected.addAll(unlisted);
         expected.add(point.recoveryPoint().segmentBaseOffset());
         expected.removeIf(base -> base < 0 || base >= point.flushedOffset());

@@ -1,6 +1,7 @@
 package io.millrace.storage.recovery;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.CheckedFile;
@@ -12,7 +13,6 @@ import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.producer.TransactionChange;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
@@ -25,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
@@ -111,7 +110,7 @@ public final class ProducerLoader {
         long first = Math.min(segments.getFirst().baseOffset(), segment.baseOffset());
         long from = loader.readNewestSnapshot(
                 snapshots(volume.disk().list(path)).subSet(first, true, segment.baseOffset(), true), first);
-        List<AbortedTransaction> aborted = new ArrayList<>();
+        List<AbortedRecords> aborted = new ArrayList<>();
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() <= segment.baseOffset(); i++) {
             if (loader.endOf(i) > from) {
                 aborted = loader.abortedIn(segments.get(i), from);
@@ -120,12 +119,12 @@ public final class ProducerLoader {
         segment.transactions().replace(aborted);
     }
 
-    private List<AbortedTransaction> abortedIn(Segment segment, long from) throws IOException {
+    private List<AbortedRecords> abortedIn(Segment segment, long from) throws IOException {
         return segment.log().using(channel -> {
-            List<AbortedTransaction> aborted = new ArrayList<>();
+            List<AbortedRecords> aborted = new ArrayList<>();
             BatchCursor cursor = new BatchCursor(channel, 0, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
             while (cursor.next() && cursor.hasValidChecksum()) {
-                AbortedTransaction transaction = cursor.baseOffset() >= from ? apply(cursor) : null;
+                AbortedRecords transaction = cursor.baseOffset() >= from ? apply(cursor) : null;
                 if (transaction != null) {
                     aborted.add(transaction);
                 }
@@ -191,11 +190,7 @@ public final class ProducerLoader {
 
     /** Returns the offsets of the snapshots among a log's files. */
     static NavigableSet<Long> snapshots(List<String> names) {
-        TreeSet<Long> snapshots = new TreeSet<>();
-        for (String name : names) {
-            SegmentName.offsetOf(name, SegmentName.SNAPSHOT).ifPresent(snapshots::add);
-        }
-        return snapshots;
+        return SegmentName.offsetsOf(names, SegmentName.SNAPSHOT);
     }
 
     ProducerStates producers() {
@@ -328,7 +323,7 @@ public final class ProducerLoader {
                 if (batch.baseOffset() >= from) {
                     passDamage(segment.damage().reaching(from), batches.found(), from, batch.baseOffset());
                     replayedBytes += batch.sizeInBytes();
-                    AbortedTransaction aborted = apply(batch);
+                    AbortedRecords aborted = apply(batch);
                     if (aborted != null && aborted.lastOffset() >= indexFrom) {
                         segment.transactions().add(disk, aborted);
                     }
@@ -357,7 +352,7 @@ public final class ProducerLoader {
     }
 
     /** Applies a batch to the producers. Returns the transaction that it aborts. */
-    private @Nullable AbortedTransaction apply(BatchCursor batch) throws IOException {
+    private @Nullable AbortedRecords apply(BatchCursor batch) throws IOException {
         boolean needsRecord = RecordBatchFormat.isControl(batch.header(), batch.headerIndex());
         TransactionChange change = needsRecord
                 ? producers.apply(batch.batch(), 0, volume.nowMs())
@@ -366,8 +361,8 @@ public final class ProducerLoader {
         return change instanceof TransactionChange.Ended ended && !ended.committed() ? aborted(ended) : null;
     }
 
-    public static AbortedTransaction aborted(TransactionChange.Ended ended) {
-        return new AbortedTransaction(
+    public static AbortedRecords aborted(TransactionChange.Ended ended) {
+        return new AbortedRecords(
                 ended.producerId(), ended.firstOffset(), ended.lastOffset(), ended.lastStableOffset());
     }
 

@@ -2,6 +2,7 @@ package io.millrace.storage.repair;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
@@ -10,7 +11,6 @@ import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.read.LogReader;
 import io.millrace.storage.recovery.IntactBatches;
 import io.millrace.storage.recovery.ProducerLoader;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.BatchCursor;
 import java.io.IOException;
 import java.util.HashMap;
@@ -41,7 +41,7 @@ final class GapTransactions {
                 range.lastOffset() + 1,
                 open.stream().map(ActiveProducer::producerId).collect(Collectors.toSet()),
                 sequels);
-        List<AbortedTransaction> aborted =
+        List<AbortedRecords> aborted =
                 LogReader.abortedTransactions(state.segments(), range.firstOffset(), range.lastOffset() + 1);
         List<GapBatches.Open> transactions = open.stream()
                 .map(producer -> new GapBatches.Open(
@@ -49,7 +49,7 @@ final class GapTransactions {
                         aborted.stream()
                                 .filter(each -> each.producerId() == producer.producerId()
                                         && each.firstOffset() < range.firstOffset())
-                                .mapToLong(AbortedTransaction::lastOffset)
+                                .mapToLong(AbortedRecords::lastOffset)
                                 .findFirst()
                                 .orElse(-1),
                         sequels.getOrDefault(producer.producerId(), GapBatches.Sequel.NO_MARKER)))

@@ -324,12 +324,11 @@ final class RepairRun {
     }
 
     private CompletableFuture<Void> swap(Segment original, Segment repaired, SegmentRewrite rewrite) {
-        return log.withWriter(writer -> {
+        return log.runWithWriter(writer -> {
                     rewrite.lateEpochs()
                             .forEach((epoch, offset) ->
                                     state.epochs(state.epochs().startingEarlier(epoch, offset)));
                     writer.finishCheckpoint();
-                    return writer;
                 })
                 .thenCompose(_ -> log.replace(List.of(original), repaired))
                 .thenAcceptAsync(

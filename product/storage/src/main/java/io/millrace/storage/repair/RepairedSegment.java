@@ -2,9 +2,9 @@ package io.millrace.storage.repair;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.partition.SegmentedLog;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.CleanedSegment;
 import io.millrace.storage.segment.Segment;
@@ -102,7 +102,7 @@ final class RepairedSegment {
     }
 
     /** Whether an entry of the transaction index belongs into this segment. */
-    boolean hasMarkerOf(AbortedTransaction entry) {
+    boolean hasMarkerOf(AbortedRecords entry) {
         return Objects.equals(abortMarkers.get(entry.lastOffset()), entry.producerId())
                 || remaining.stream().anyMatch(range -> range.contains(entry.lastOffset()));
     }
@@ -120,7 +120,7 @@ final class RepairedSegment {
     }
 
     /** Flushes the files. */
-    Segment finish(Collection<AbortedTransaction> aborted) throws IOException {
+    Segment finish(Collection<AbortedRecords> aborted) throws IOException {
         Segment segment = files.finish(List.copyOf(aborted));
         segment.damage(new SegmentDamage(List.copyOf(remaining)));
         return segment;

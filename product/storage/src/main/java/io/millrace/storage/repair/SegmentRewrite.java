@@ -11,7 +11,6 @@ import io.millrace.storage.LogDamage;
 import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.read.LogReader;
 import io.millrace.storage.recovery.IntactBatches;
-import io.millrace.storage.segment.AbortedTransaction;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
@@ -33,7 +32,7 @@ final class SegmentRewrite {
     private final SegmentDamage damage;
     private final long endOffset;
     private final @Nullable MergeRule rule;
-    private final NavigableMap<Long, AbortedTransaction> aborted = new TreeMap<>();
+    private final NavigableMap<Long, AbortedRecords> aborted = new TreeMap<>();
     private final IntactBatches own;
     private final RepairedSegment result;
 
@@ -93,14 +92,14 @@ final class SegmentRewrite {
         mergeOwnBefore(first, droppable);
         for (LogDamage range : damage.ranges()) {
             if (range.firstOffset() <= last && range.lastOffset() >= first) {
-                copyOwnBefore(range.firstOffset());
+                keepOwnBefore(range.firstOffset(), List.of());
                 write(GapBatches.empty(
                         Math.max(first, range.firstOffset()),
                         Math.min(last, range.lastOffset()),
                         RecordBatchFormat.leaderEpoch(gap, 0)));
             }
         }
-        copyOwnBefore(last + 1);
+        keepOwnBefore(last + 1, List.of());
     }
 
     private void acceptBatch(ByteBuffer batch, List<AbortedRecords> droppable) throws IOException {
@@ -189,12 +188,6 @@ final class SegmentRewrite {
         }
     }
 
-    private void copyOwnBefore(long offset) throws IOException {
-        while (hasOwn && own.batch().baseOffset() < offset) {
-            takeOwn(true, List.of());
-        }
-    }
-
     private void takeOwn(boolean isKept, List<AbortedRecords> droppable) throws IOException {
         if (isKept && !isAborted(own.batch().header(), own.batch().headerIndex(), droppable)) {
             result.append(own.batch());
@@ -234,10 +227,7 @@ final class SegmentRewrite {
 
     private List<AbortedRecords> droppable(long from, LogCopy part) throws IOException {
         for (AbortedRecords each : part.aborted()) {
-            aborted.putIfAbsent(
-                    each.lastOffset(),
-                    new AbortedTransaction(
-                            each.producerId(), each.firstOffset(), each.lastOffset(), each.lastStableOffset()));
+            aborted.putIfAbsent(each.lastOffset(), each);
         }
         return droppable(Stream.concat(ownAborted(from, part.endOffset()), part.aborted().stream()));
     }
@@ -254,9 +244,7 @@ final class SegmentRewrite {
 
     private Stream<AbortedRecords> ownAborted(long from, long to) throws IOException {
         return LogReader.abortedTransactions(log.state().segments(), from, to).stream()
-                .filter(each -> each.lastOffset() < log.state().incompleteProducersFrom())
-                .map(each -> new AbortedRecords(
-                        each.producerId(), each.firstOffset(), each.lastOffset(), each.lastStableOffset()));
+                .filter(each -> each.lastOffset() < log.state().incompleteProducersFrom());
     }
 
     private static boolean isAborted(ByteBuffer header, int at, List<AbortedRecords> transactions) {
@@ -306,9 +294,9 @@ final class SegmentRewrite {
         }
     }
 
-    private Collection<AbortedTransaction> transactionIndex() {
-        NavigableMap<Long, AbortedTransaction> entries = new TreeMap<>();
-        for (AbortedTransaction entry : aborted.values()) {
+    private Collection<AbortedRecords> transactionIndex() {
+        NavigableMap<Long, AbortedRecords> entries = new TreeMap<>();
+        for (AbortedRecords entry : aborted.values()) {
             LogDamage range = damage.reaching(entry.lastOffset());
             if (result.hasMarkerOf(entry)) {
                 entries.putIfAbsent(entry.lastOffset(), entry);
@@ -323,7 +311,7 @@ final class SegmentRewrite {
                                 "the copy lacks the abort marker at offset " + entry.lastOffset()));
                 entries.put(
                         marker,
-                        new AbortedTransaction(entry.producerId(), entry.firstOffset(), marker, entry.firstOffset()));
+                        new AbortedRecords(entry.producerId(), entry.firstOffset(), marker, entry.firstOffset()));
             }
         }
         return entries.values();

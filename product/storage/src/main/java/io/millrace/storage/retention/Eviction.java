@@ -80,10 +80,7 @@ final class Eviction {
                 || active.endOffset() <= start
                 || (config.tiering().localRetentionBytes() == 0 && newStart >= activeBase);
         if (mayRoll && isDue && active.sizeInBytes() > 0) {
-            changes.add(log.withWriter(writer -> {
-                writer.rollBehind(activeBase);
-                return writer;
-            }));
+            changes.add(log.runWithWriter(writer -> writer.rollBehind(activeBase)));
         }
         return CompletableFuture.allOf(changes.toArray(CompletableFuture<?>[]::new));
     }

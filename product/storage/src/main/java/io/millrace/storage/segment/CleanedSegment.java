@@ -1,6 +1,7 @@
 package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.OpenFiles;
 import java.io.IOException;
@@ -10,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import org.apache.kafka.common.utils.Utils;
 
 /** Writes a compacted or repaired segment and its indexes beside the segments that it will replace. Used by one thread. */
 public final class CleanedSegment {
@@ -133,9 +135,7 @@ public final class CleanedSegment {
 
     private void writeBuffered() throws IOException {
         buffer.flip();
-        while (buffer.hasRemaining()) {
-            channel.write(buffer);
-        }
+        Utils.writeFully(channel, buffer);
         buffer.clear();
     }
 
@@ -144,7 +144,7 @@ public final class CleanedSegment {
      *
      * @param aborted the transactions whose abort markers are in this segment, in the order of the markers
      */
-    public Segment finish(List<AbortedTransaction> aborted) throws IOException {
+    public Segment finish(List<AbortedRecords> aborted) throws IOException {
         writeBuffered();
         channel.force(true);
         channel.close();
@@ -154,9 +154,9 @@ public final class CleanedSegment {
         return new Segment(files, directory, indexes, transactions(aborted), baseOffset, size, indexIntervalBytes);
     }
 
-    private TransactionIndex transactions(List<AbortedTransaction> aborted) throws IOException {
+    private TransactionIndex transactions(List<AbortedRecords> aborted) throws IOException {
         TransactionIndex index = new TransactionIndex(files.file(file(directory, baseOffset, SegmentName.TXN_INDEX)));
-        for (AbortedTransaction transaction : aborted) {
+        for (AbortedRecords transaction : aborted) {
             index.add(disk, transaction);
         }
         index.force();

@@ -76,12 +76,14 @@ final class IndexFile {
         return t;
     }
 
+    private Tail loadedTail() throws IOException {
+        Tail t = tail;
+        return t == null ? load() : t;
+    }
+
     /** Returns a buffer to write the next entry to, from its position on. {@link #publishEntry} then adds the entry. */
     ByteBuffer nextEntry() throws IOException {
-        Tail t = tail;
-        if (t == null) {
-            t = load();
-        }
+        Tail t = loadedTail();
         if ((t.count + 1) * entrySize > t.bytes.capacity()) {
             int capacity = Math.max(INITIAL_ENTRIES * entrySize, t.bytes.capacity() * 2);
             ByteBuffer larger = ByteBuffer.allocate(capacity);
@@ -174,10 +176,7 @@ final class IndexFile {
 
     /** Returns the index of the last entry whose key is at most {@code target}, -1 if there is none. */
     int floorIndex(long target, Key key) throws IOException {
-        Tail t = tail;
-        if (t == null) {
-            t = load();
-        }
+        Tail t = loadedTail();
         int found = floorIn(t.bytes, t.count, target, key);
         if (found >= 0 || t.inFile == 0) {
             return t.inFile == 0 ? found : t.inFile + found;
@@ -188,10 +187,7 @@ final class IndexFile {
 
     /** Returns the entry with this index. */
     ByteBuffer entry(int index) throws IOException {
-        Tail t = tail;
-        if (t == null) {
-            t = load();
-        }
+        Tail t = loadedTail();
         if (index >= t.inFile) {
             return t.bytes.slice((index - t.inFile) * entrySize, entrySize);
         }

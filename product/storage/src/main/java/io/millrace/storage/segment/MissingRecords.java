@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.Arrays;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The bytes that take the place of lost records at the end of a segment file. They are no valid batch, so every reader stops at them
@@ -24,11 +25,8 @@ public final class MissingRecords {
     /** Appends the bytes to a segment file, which need not exist. The caller makes its name durable. */
     public static void mark(Disk disk, Path log, long baseOffset) throws IOException {
         try (FileChannel file = disk.openToWrite(SegmentName.path(log, baseOffset, SegmentName.LOG))) {
-            ByteBuffer bytes = bytes();
             file.position(file.size());
-            while (bytes.hasRemaining()) {
-                file.write(bytes);
-            }
+            Utils.writeFully(file, bytes());
             file.force(true);
         }
     }

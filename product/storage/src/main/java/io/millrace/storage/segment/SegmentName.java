@@ -1,7 +1,10 @@
 package io.millrace.storage.segment;
 
 import java.nio.file.Path;
+import java.util.List;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
+import java.util.TreeSet;
 
 /** Names of segment files, as in Kafka: the base offset with 20 digits, and a suffix for the kind of file. */
 public final class SegmentName {
@@ -27,6 +30,13 @@ public final class SegmentName {
     public static Path path(Path directory, long offset, String suffix) {
         String digits = Long.toString(offset);
         return directory.resolve("0".repeat(DIGITS - digits.length()) + digits + suffix);
+    }
+
+    /** Returns the offsets in the names that have a suffix. */
+    public static NavigableSet<Long> offsetsOf(List<String> names, String suffix) {
+        NavigableSet<Long> offsets = new TreeSet<>();
+        names.forEach(name -> offsetOf(name, suffix).ifPresent(offsets::add));
+        return offsets;
     }
 
     /** Returns the offset in a file's name, empty if the file has another suffix. */

@@ -1,6 +1,7 @@
 package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.PatientDisk;
@@ -33,7 +34,7 @@ public final class SegmentWriter {
     private final long createdMs;
     private final long stableHash;
     private volatile @Nullable FileChannel channel;
-    private final List<AbortedTransaction> aborted = new ArrayList<>();
+    private final List<AbortedRecords> aborted = new ArrayList<>();
     private final PreallocatedTail tail = new PreallocatedTail();
 
     private int position;
@@ -155,7 +156,7 @@ public final class SegmentWriter {
     }
 
     /** Adds an aborted transaction whose marker is among the staged batches. */
-    public void stageAborted(AbortedTransaction transaction) {
+    public void stageAborted(AbortedRecords transaction) {
         aborted.add(transaction);
     }
 
@@ -193,7 +194,7 @@ public final class SegmentWriter {
     }
 
     private void writeAborted() throws IOException {
-        for (AbortedTransaction transaction : aborted) {
+        for (AbortedRecords transaction : aborted) {
             segment.transactions().add(disk, transaction);
         }
         aborted.clear();

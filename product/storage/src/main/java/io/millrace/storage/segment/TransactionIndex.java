@@ -1,5 +1,6 @@
 package io.millrace.storage.segment;
 
+import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.Reads;
@@ -10,6 +11,7 @@ import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -124,7 +126,7 @@ public final class TransactionIndex {
             ByteBuffer chunk = read(from);
             sum += checksumOf(chunk);
             for (int at = 0; at < chunk.limit(); at += ENTRY) {
-                AbortedTransaction entry = entry(chunk, at);
+                AbortedRecords entry = entry(chunk, at);
                 if (chunk.getShort(at) != VERSION || !entry.isValid() || entry.lastOffset() <= last) {
                     return false;
                 }
@@ -151,7 +153,7 @@ public final class TransactionIndex {
     }
 
     /** Adds a transaction whose marker is behind those of all entries. */
-    public void add(Disk disk, AbortedTransaction transaction) throws IOException {
+    public void add(Disk disk, AbortedRecords transaction) throws IOException {
         int before = entries;
         FileChannel open = channel;
         if (open == null) {
@@ -163,9 +165,7 @@ public final class TransactionIndex {
             channel = open;
         }
         ByteBuffer bytes = bytes(transaction);
-        while (bytes.hasRemaining()) {
-            open.write(bytes);
-        }
+        Utils.writeFully(open, bytes);
         dirty = true;
         long sum = checksum + checksumOf(bytes);
         checksum = sum;
@@ -173,7 +173,7 @@ public final class TransactionIndex {
     }
 
     /** Replaces all entries of a finished segment's index. A concurrent reader can fail, or still get the old entries. */
-    public synchronized void replace(List<AbortedTransaction> all) throws IOException {
+    public synchronized void replace(List<AbortedRecords> all) throws IOException {
         ByteBuffer contents = ByteBuffer.allocate(all.size() * ENTRY);
         all.forEach(transaction -> contents.put(bytes(transaction)));
         file = file.replaceBy(contents.flip());
@@ -202,7 +202,7 @@ public final class TransactionIndex {
         }
     }
 
-    private static ByteBuffer bytes(AbortedTransaction transaction) {
+    private static ByteBuffer bytes(AbortedRecords transaction) {
         return ByteBuffer.allocate(ENTRY)
                 .putShort(VERSION)
                 .putLong(transaction.producerId())
@@ -244,12 +244,12 @@ public final class TransactionIndex {
      * @param into receives them, in the order of their markers
      * @return whether the search is complete: no marker in a later segment belongs to a transaction with records in the range
      */
-    public boolean collect(long from, long to, List<AbortedTransaction> into) throws IOException {
+    public boolean collect(long from, long to, List<AbortedRecords> into) throws IOException {
         int count = entries;
         for (int index = firstAtOrBehind(from); index < count; index += CHUNK_ENTRIES) {
             ByteBuffer chunk = read(index);
             for (int at = 0; at < chunk.limit(); at += ENTRY) {
-                AbortedTransaction entry = entry(chunk, at);
+                AbortedRecords entry = entry(chunk, at);
                 if (entry.firstOffset() < to) {
                     into.add(entry);
                 }
@@ -274,8 +274,8 @@ public final class TransactionIndex {
     }
 
     /** Returns all entries. */
-    public List<AbortedTransaction> all() throws IOException {
-        List<AbortedTransaction> all = new ArrayList<>();
+    public List<AbortedRecords> all() throws IOException {
+        List<AbortedRecords> all = new ArrayList<>();
         collect(0, Long.MAX_VALUE, all);
         return all;
     }
@@ -318,8 +318,8 @@ public final class TransactionIndex {
         }
     }
 
-    private static AbortedTransaction entry(ByteBuffer bytes, int at) {
-        return new AbortedTransaction(
+    private static AbortedRecords entry(ByteBuffer bytes, int at) {
+        return new AbortedRecords(
                 bytes.getLong(at + PRODUCER_ID),
                 bytes.getLong(at + FIRST_OFFSET),
                 bytes.getLong(at + LAST_OFFSET),

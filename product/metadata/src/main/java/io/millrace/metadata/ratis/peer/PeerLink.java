@@ -6,6 +6,7 @@ import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
@@ -154,7 +155,8 @@ final class PeerLink {
                 reportError("");
             } catch (IOException | RuntimeException e) {
                 pause(e instanceof HandshakeRejectedException ? RETRY_PAUSE_AFTER_REJECTION : RETRY_PAUSE);
-                String error = "Cannot connect to peer " + peer + " at " + target + ": " + e.getMessage();
+                String error = "Cannot connect to peer " + peer + " at " + target + ": "
+                        + Objects.toString(e.getMessage(), e.getClass().getSimpleName());
                 result.completeExceptionally(new IOException(error, e));
                 reportError(error);
             }

@@ -152,10 +152,6 @@ public final class AuditLog {
                 .orElse(word(type) + ' ' + name);
     }
 
-    static boolean isEnabled() {
-        return LOG.isInfoEnabled();
-    }
-
     private static String word(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }

@@ -69,11 +69,6 @@ public final class LocalMetadataLog implements MetadataLog {
                 minVersion);
     }
 
-    /** Like {@link #open(Path)}, with a thread from this factory. */
-    public static LocalMetadataLog open(Path metaDirectory, ThreadFactory threads) throws IOException {
-        return open(metaDirectory, threads, LogLimits.DEFAULTS, CommandFile::open, 0);
-    }
-
     static LocalMetadataLog open(
             Path metaDirectory, ThreadFactory threads, LogLimits limits, CommandFile.Opener opener, long minVersion)
             throws IOException {

@@ -39,11 +39,6 @@ public final class KeyOffsets {
         digest = Sha256.newDigest();
     }
 
-    /** Maximum number of keys. */
-    int maxKeys() {
-        return maxKeys;
-    }
-
     int keys() {
         return keys;
     }

@@ -25,12 +25,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Commands against one broker, whose topic orders has the records 0 to 4, one second apart. */
 @Timeout(180)
+@Tag("system")
 class OperatorCommandsTest {
     private static final long FIRST_MS = System.currentTimeMillis() - 10_000;
     private static final InProcessCommands OFFLINE = new InProcessCommands("");

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code millrace schema}, and the commands that read and write records with schemas, against one broker and an external registry. */
 @Timeout(180)
+@Tag("system")
 class SchemaCommandsTest {
     private static final InProcessCommands OFFLINE = new InProcessCommands("");
     private static final String ORDER = """

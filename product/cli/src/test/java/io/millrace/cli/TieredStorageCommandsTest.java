@@ -22,12 +22,14 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Set-up and reports of tiered storage, with stores in directories. */
 @Timeout(300)
+@Tag("system")
 class TieredStorageCommandsTest {
     private static final String CREATE =
             "topic create logs -c remote.storage.enable=true -c internal.segment.bytes=1000";

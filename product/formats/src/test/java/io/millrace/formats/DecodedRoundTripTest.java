@@ -27,9 +27,11 @@ import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks for generated schemas that the JSON text of a decoded record is encoded as the same bytes. The formats' libraries write the records. */
+@Tag("system")
 class DecodedRoundTripTest {
     private static final long SEED = Long.getLong("seed", 1);
     private static final int ROUNDS = Integer.getInteger("rounds", 200);

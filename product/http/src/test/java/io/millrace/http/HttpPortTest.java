@@ -28,6 +28,7 @@ import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(180)
+@Tag("system")
 class HttpPortTest {
     private static final int MB = 1 << 20;
     private static final HttpLimits PATIENT = new HttpLimits(2048, MB, 600_000);

@@ -2,12 +2,14 @@ package io.millrace.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Runs random failures of a cluster of three brokers, and checks that acknowledged records survive. {@code
  * -Dmillrace.seed=N} repeats one seed, {@code -Dmillrace.seeds=N} runs more of them.
  */
+@Tag("system")
 class ReplicationModelTest {
     private static final long SEEDS = Long.getLong("millrace.seeds", 25);
     private static final int STEPS = 1_500;

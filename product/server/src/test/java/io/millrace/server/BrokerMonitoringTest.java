@@ -29,12 +29,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Uses a broker with Kafka's clients, and reads its metrics and health as Prometheus and a supervisor do. */
 @Timeout(300)
+@Tag("system")
 class BrokerMonitoringTest {
     private static final Duration PATIENCE = Duration.ofSeconds(90);
     private static final int PRODUCED = 10;

@@ -9,6 +9,7 @@ import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
@@ -20,6 +21,7 @@ class SimulationTest {
     private static final int SEEDS = Integer.getInteger("seeds", 200);
 
     @Test
+    @Tag("system")
     void invariantsHoldUnderRandomFaults() {
         Long only = Long.getLong("seed");
         if (only != null) {
@@ -32,6 +34,7 @@ class SimulationTest {
     @Test
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     @DisabledIfSystemProperty(named = "first", matches = ".+")
+    @Tag("system")
     void shareGroupsKeepTheirInvariants() {
         assertInvariants(SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
     }

@@ -35,9 +35,11 @@ import java.util.Optional;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A broker that has grown into three, and still leads all 12 partitions. */
+@Tag("system")
 class AutoBalancerTest {
     private static final Uuid TOPIC = new Uuid(2, 2);
     private static final long GIB = 1 << 30;

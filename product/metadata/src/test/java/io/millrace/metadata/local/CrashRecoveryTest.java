@@ -20,10 +20,12 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Recovery of the local metadata log from torn writes, damaged files and crashes at any point. */
+@Tag("system")
 class CrashRecoveryTest {
     @TempDir
     private Path directory;

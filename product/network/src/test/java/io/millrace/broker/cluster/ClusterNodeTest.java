@@ -48,12 +48,14 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A single broker that other brokers join or contact. */
 @Timeout(300)
+@Tag("system")
 class ClusterNodeTest {
     private static final Uuid OTHER_DIRECTORY = new Uuid(5, 5);
     private static final Uuid TOPIC = new Uuid(7, 7);

@@ -37,6 +37,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -47,6 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Sends records from log files to clients, and releases their slices whatever happens. */
 @ParameterizedClass
 @CsvSource({"true,false", "false,false", "true,true"})
+@Tag("system")
 class FetchResponsesTest {
     private static final int VERSION = 12;
     private static final int FILE_BYTES = 4 << 20;

@@ -16,9 +16,11 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A replica that is reassigned to another broker and back starts with an empty log, of which nothing is compacted or flushed. */
+@Tag("system")
 class ReturningReplicaTest {
     private static final int LOGS = 40;
     private static final int APPENDS = 8;

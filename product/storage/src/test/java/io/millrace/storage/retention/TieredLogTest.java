@@ -39,11 +39,13 @@ import java.util.concurrent.CompletionException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.OffsetMovedToTieredStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log has the segments 0-1, 2-3, 4-5 and 6. Offsets 0 to 2 have leader epoch 1, the others epoch 2. */
+@Tag("system")
 class TieredLogTest {
     private static final Path DATA = Path.of("/a/data");
     private static final long IDEMPOTENT = 7;

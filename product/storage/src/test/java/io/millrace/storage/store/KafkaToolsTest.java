@@ -29,10 +29,12 @@ import org.apache.kafka.storage.internals.checkpoint.LeaderEpochCheckpointFile;
 import org.apache.kafka.storage.internals.checkpoint.PartitionMetadataFile;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Reads a log's files with Kafka's own code and with its tool DumpLogSegments. */
+@Tag("system")
 class KafkaToolsTest {
     private static final int BATCHES = 300;
 

@@ -35,12 +35,14 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each segment of the partition has two records. */
+@Tag("system")
 class TieredReplicasTest {
     private static final long IDEMPOTENT = 7;
     private static final long TRANSACTIONAL = 8;

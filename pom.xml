@@ -33,8 +33,10 @@
     <module>product/monitoring</module>
     <module>product/registry</module>
     <module>product/console</module>
+    <module>product/rest</module>
     <module>product/server</module>
     <module>product/migration</module>
+    <module>product/sql</module>
     <module>product/cli</module>
     <module>packages/distribution</module>
     <module>libraries/embedded</module>
@@ -170,12 +172,22 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-rest</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-server</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-sql</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -55,9 +55,11 @@ class LayersTest {
             entry("monitoring", List.of("network", "http")),
             entry("registry", List.of("broker", "http", "formats")),
             entry("console", List.of("network", "http", "formats")),
-            entry("server", List.of("console", "registry", "monitoring")),
+            entry("rest", List.of("network", "http", "formats")),
+            entry("server", List.of("console", "rest", "registry", "monitoring")),
             entry("migration", List.of("remote", "formats")),
-            entry("cli", List.of("server", "migration")));
+            entry("sql", List.of("protocol", "formats")),
+            entry("cli", List.of("server", "migration", "sql")));
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)

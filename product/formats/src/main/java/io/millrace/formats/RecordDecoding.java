@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -67,7 +68,8 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
     }
 
     /** As {@link #decode}, but on a cluster without a registry the bytes stay undecoded. Other records of the topic may need no schema. */
-    DecodedBytes decodeIfPossible(RecordPart part, ByteBuffer bytes, Iterable<Header> headers) throws IOException {
+    public DecodedBytes decodeIfPossible(RecordPart part, ByteBuffer bytes, Iterable<Header> headers)
+            throws IOException {
         try {
             return decode(part, bytes, headers);
         } catch (IOException e) {

@@ -4,7 +4,7 @@ import com.fasterxml.jackson.core.JsonGenerator;
 import io.millrace.cli.decode.Decoded;
 import io.millrace.cli.decode.RecordDecoder;
 import io.millrace.cli.output.JsonText;
-import io.millrace.cli.record.ByteText;
+import io.millrace.formats.ByteText;
 import io.millrace.storage.inspect.LogItem;
 import java.io.IOException;
 import java.io.Writer;

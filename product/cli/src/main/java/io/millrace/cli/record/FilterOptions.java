@@ -1,22 +1,16 @@
 package io.millrace.cli.record;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.registry.CommandDecoding;
 import io.millrace.cli.registry.RegistryFailures;
-import io.millrace.formats.RecordFields;
+import io.millrace.formats.LiteralFilter;
 import io.millrace.formats.RecordFilter;
-import io.millrace.formats.TextSearch;
 import io.millrace.formats.registry.RecordPart;
 import java.io.UncheckedIOException;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -45,7 +39,7 @@ final class FilterOptions {
 
     private @Nullable RecordFilter expression;
     private @Nullable CommandDecoding decoding;
-    private @Nullable TextSearch search;
+    private LiteralFilter literals = LiteralFilter.ALL;
     private boolean anyMatched;
     private Optional<String> firstWarning = Optional.empty();
 
@@ -56,23 +50,21 @@ final class FilterOptions {
     /** Checks the options. {@code --where} always reads decoded fields; the other filters do if the user has asked for decoding. */
     void prepare(CommandDecoding chosen) {
         decoding = chosen;
-        search = text == null ? null : new TextSearch(text, false);
+
         try {
             expression = where == null ? null : RecordFilter.compile(where, chosen.ofAllParts());
         } catch (IllegalArgumentException e) {
             throw CliException.usage("--where: " + e.getMessage(), e);
         }
-        for (String header : headers) {
-            if (header.indexOf('=') < 1) {
-                throw CliException.usage("--header requires NAME=VALUE, not '" + header + "'.");
-            }
+        try {
+            literals = new LiteralFilter(key, headers, text);
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage("--" + e.getMessage(), e);
         }
     }
 
     boolean matches(ConsumerRecord<byte[], byte[]> next) {
-        return headers.stream().allMatch(header -> hasHeader(next, header))
-                && (key == null || Arrays.equals(key.getBytes(UTF_8), content(RecordPart.KEY, next)))
-                && (search == null || search.isIn(Utils.wrapNullable(content(RecordPart.VALUE, next))))
+        return literals.matches(next.headers(), part -> content(part, next))
                 && (expression == null || satisfies(expression, next));
     }
 
@@ -82,13 +74,7 @@ final class FilterOptions {
 
     private boolean satisfies(RecordFilter condition, ConsumerRecord<byte[], byte[]> next) {
         try {
-            boolean matches = condition.matches(new RecordFields(
-                    next.partition(),
-                    next.offset(),
-                    next.timestamp(),
-                    Utils.wrapNullable(next.key()),
-                    Utils.wrapNullable(next.value()),
-                    next.headers()));
+            boolean matches = condition.matches(CommandDecoding.fields(next));
             anyMatched |= matches;
             if (firstWarning.isEmpty()) { // a command that waits for new records may never get to its end
                 firstWarning = condition.undecodedWarning();
@@ -122,16 +108,5 @@ final class FilterOptions {
         if (decoding != null) {
             decoding.warn(text);
         }
-    }
-
-    private static boolean hasHeader(ConsumerRecord<byte[], byte[]> next, String header) {
-        int equalsSign = header.indexOf('=');
-        byte[] value = header.substring(equalsSign + 1).getBytes(UTF_8);
-        for (Header each : next.headers().headers(header.substring(0, equalsSign))) {
-            if (Arrays.equals(value, each.value())) {
-                return true;
-            }
-        }
-        return false;
     }
 }

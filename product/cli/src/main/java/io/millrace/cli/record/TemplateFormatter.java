@@ -1,6 +1,7 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.formats.ByteText;
 import io.millrace.formats.registry.RecordPart;
 import java.io.IOException;
 import java.io.Writer;

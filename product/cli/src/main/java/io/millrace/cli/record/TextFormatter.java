@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.formats.ByteText;
 import java.io.IOException;
 import java.io.Writer;
 import java.time.Instant;

@@ -1,21 +1,19 @@
 package io.millrace.cli.registry;
 
-import com.fasterxml.jackson.core.JsonGenerator;
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.output.JsonText;
 import io.millrace.formats.DecodedBytes;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.RecordFields;
+import io.millrace.formats.RecordText;
 import io.millrace.formats.registry.RecordPart;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes the keys and values that the user has asked for, and warns of those that stay bytes. For one thread. */
@@ -78,30 +76,19 @@ public final class CommandDecoding {
         }
     }
 
-    /** The part as UTF-8: a string without quotes, bytes as {@code base64:...}, and the rest as JSON. Unchanged if it is not to be decoded. */
+    /** See {@link RecordText#of}. */
     public byte @Nullable [] text(RecordPart part, ConsumerRecord<byte[], byte[]> consumed) {
-        byte[] bytes = bytes(part, consumed);
-        DecodedBytes decoded = decode(part, consumed);
-        if (bytes == null || decoded == null || decoded.format().equals(DecodedBytes.TEXT)) {
-            return bytes;
-        }
-        String text = switch (decoded.content()) {
-            case String string -> string;
-            case byte[] binary -> "base64:" + Base64.getEncoder().encodeToString(binary);
-            case null, default -> json(decoded, bytes);
-        };
-        return text.getBytes(StandardCharsets.UTF_8);
+        return RecordText.of(Utils.wrapNullable(bytes(part, consumed)), decode(part, consumed));
     }
 
-    private static String json(DecodedBytes decoded, byte[] bytes) {
-        var text = new StringWriter();
-        JsonText.write(text, json -> writeContent(decoded, bytes, json));
-        return text.toString();
-    }
-
-    /** Writes decimals without an exponent, and bytes as base64. */
-    public static void writeContent(DecodedBytes decoded, byte[] bytes, JsonGenerator json) throws IOException {
-        decoded.writeContent(ByteBuffer.wrap(bytes), json.enable(JsonGenerator.Feature.WRITE_BIGDECIMAL_AS_PLAIN));
+    public static RecordFields fields(ConsumerRecord<byte[], byte[]> consumed) {
+        return new RecordFields(
+                consumed.partition(),
+                consumed.offset(),
+                consumed.timestamp(),
+                Utils.wrapNullable(consumed.key()),
+                Utils.wrapNullable(consumed.value()),
+                consumed.headers());
     }
 
     public static byte @Nullable [] bytes(RecordPart part, ConsumerRecord<byte[], byte[]> consumed) {

@@ -32,6 +32,7 @@ class FilterOptionsTest {
         var filter = new FilterOptions();
         assertThat(filter.matches(next(null, null))).isTrue();
         filter.key = "o-1";
+        filter.prepare(DECODING);
         assertThat(filter.matches(next("o-1", null))).isTrue();
         assertThat(filter.matches(next("o-10", "o-1"))).isFalse();
         assertThat(filter.matches(next(null, "o-1"))).isFalse();
@@ -51,6 +52,7 @@ class FilterOptionsTest {
     void matchesByHeadersOfWhichAllAreRequired() {
         var filter = new FilterOptions();
         filter.headers = List.of("region=eu", "source=a=b");
+        filter.prepare(DECODING);
         var record = next(null, "v");
         record.headers().add("region", bytes("us")).add("region", bytes("eu"));
         assertThat(filter.matches(record)).isFalse();

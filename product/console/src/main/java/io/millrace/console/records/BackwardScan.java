@@ -6,6 +6,7 @@ import io.millrace.console.records.NewestMatches.Step;
 import io.millrace.console.records.RecordQuery.Match;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ThrottledException;
+import io.millrace.protocol.records.FetchedBatches;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -95,7 +96,7 @@ final class BackwardScan {
     }
 
     /** Keeps the last matches of a window. Whatever precedes a record that is left out stays unread. */
-    private final class WindowMatches implements RecordScan.Visitor {
+    private final class WindowMatches implements FetchedBatches.Visitor {
         private final long oldestWantedMs;
         private final Deque<Match> found = new ArrayDeque<>();
         private long from;

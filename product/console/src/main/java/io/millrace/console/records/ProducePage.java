@@ -14,6 +14,7 @@ import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.records.FetchedBatches;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -114,7 +115,7 @@ public record ProducePage(ConsoleView view) {
         return visitor.copy;
     }
 
-    private static final class RecordCopy implements RecordScan.Visitor {
+    private static final class RecordCopy implements FetchedBatches.Visitor {
         private @Nullable SimpleRecord copy;
 
         @Override

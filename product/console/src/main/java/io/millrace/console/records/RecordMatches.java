@@ -1,12 +1,13 @@
 package io.millrace.console.records;
 
 import io.millrace.console.records.RecordQuery.Match;
+import io.millrace.protocol.records.FetchedBatches;
 import java.util.Collection;
 import java.util.PriorityQueue;
 import org.apache.kafka.common.record.internal.Record;
 
 /** Collects the matches of one request that reads forwards. */
-final class RecordMatches implements RecordScan.Visitor {
+final class RecordMatches implements FetchedBatches.Visitor {
     private final RecordQuery query;
     private final int limit;
     private final boolean newest;

@@ -5,36 +5,24 @@ import io.millrace.broker.activity.DamageRow;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ThrottledException;
-import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.protocol.records.BatchMemory;
-import io.millrace.protocol.records.LoadedBatch;
+import io.millrace.protocol.records.FetchedBatches;
+import io.millrace.protocol.records.FetchedBatches.Visitor;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
-import org.jspecify.annotations.Nullable;
 
 /** Reads partitions forwards in turn, until its visitor has enough, or the time or the user's quota is used up. Used once, by one thread. */
-final class RecordScan {
+final class RecordScan implements Visitor {
     /** Fetches start small and grow, so that a single record costs little of the user's quota. */
     private static final int FETCH_BYTES_MIN = 16 << 10;
 
     private static final int FETCH_BYTES_MAX = 512 << 10;
 
     private static final long NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(800);
-
-    private static final String WRONG_CHECKSUM = "it does not match its checksum";
-
-    /** Receives each record, and returns false to end the scan after it. */
-    interface Visitor extends BatchMemory.RecordUse {
-        boolean visit(int partition, Record entry);
-    }
 
     private final ConsoleView view;
     private final Visitor visitor;
@@ -77,10 +65,9 @@ final class RecordScan {
 
     /** Returns the offset to continue at. */
     private long read(TopicPartition partition, long from, long end) throws IOException {
-        long next = from;
         ByteBuffer page;
         try {
-            page = view.fetch(partition, from, fetchBytes, false).slice();
+            page = view.fetch(partition, from, fetchBytes, false);
         } catch (ThrottledException e) {
             if (fetchBytes == FETCH_BYTES_MIN) {
                 throw e;
@@ -91,33 +78,13 @@ final class RecordScan {
             return endAtDamage(partition, from, e);
         }
         fetchBytes = Math.min(FETCH_BYTES_MAX, 2 * fetchBytes);
-        int at = 0;
-        while (page.limit() - at >= RecordBatchFormat.HEADER_SIZE) {
-            int size = RecordBatchFormat.sizeInBytes(page, at);
-            boolean isComplete = size <= page.limit() - at;
-            if (size < RecordBatchFormat.HEADER_SIZE) {
-                return endAtDamage(
-                        partition, next, unreadable(partition, next, "it has the invalid size " + size, null));
-            }
-            if (isComplete && !RecordBatchFormat.hasValidCrc(page, at)) {
-                return endAtDamage(partition, next, unreadable(partition, next, WRONG_CHECKSUM, null));
-            }
-            if (!isComplete && at > 0) {
-                break;
-            }
-            if (!RecordBatchFormat.isControl(page, at)) {
-                ByteBuffer start = page.slice(at, Math.min(size, page.limit() - at));
-                next = read(partition, start, next, end);
-            }
-            if (ended) {
-                return next;
-            }
-            next = RecordBatchFormat.lastOffset(page, at) + 1;
-            if (next >= end) {
-                return end;
-            }
-            at += size;
+        FetchedBatches batches = new FetchedBatches(partition.partition(), from, end, this);
+        try {
+            batches.read(page, List.of(), (offset, size) -> view.fetch(partition, offset, size, true));
+        } catch (FetchedBatches.DamageException e) {
+            return endAtDamage(partition, batches.nextOffset(), e);
         }
+        long next = batches.nextOffset();
         return next == from ? end : next; // nothing is left, for example because the rest was compacted
     }
 
@@ -139,46 +106,15 @@ final class RecordScan {
                 .orElse(failure);
     }
 
-    /** @param start a batch, or at least its header */
-    private long read(TopicPartition partition, ByteBuffer start, long from, long end) throws IOException {
-        long next = from;
-        int size = RecordBatchFormat.sizeInBytes(start, 0);
-        LoadedBatch.Source source = () -> start.limit() == size ? start : readWhole(partition, from, start);
-        try (LoadedBatch loaded = LoadedBatch.withRecords(size, visitor, source);
-                CloseableIterator<Record> records = MemoryRecords.readableRecords(loaded.bytes())
-                        .firstBatch()
-                        .streamingIterator(BufferSupplier.NO_CACHING)) {
-            while (records.hasNext() && !ended) {
-                Record entry = records.next();
-                if (entry.offset() >= from && entry.offset() < end) {
-                    scanned++;
-                    next = entry.offset() + 1;
-                    ended = !visitor.visit(partition.partition(), entry) || isLate();
-                }
-            }
-            return next;
-        } catch (KafkaException e) {
-            throw unreadable(partition, RecordBatchFormat.baseOffset(start, 0), e.getMessage(), e);
-        }
+    @Override
+    public boolean visit(int partition, Record entry) {
+        scanned++;
+        ended = !visitor.visit(partition, entry) || isLate();
+        return !ended;
     }
 
-    private ByteBuffer readWhole(TopicPartition partition, long offset, ByteBuffer start) throws IOException {
-        int size = RecordBatchFormat.sizeInBytes(start, 0);
-        ByteBuffer batch = view.fetch(partition, offset, size, true).slice();
-        if (batch.limit() != size || !batch.slice(0, start.limit()).equals(start)) {
-            throw unreadable(partition, offset, "it was compacted or deleted meanwhile. Continue in a moment", null);
-        }
-        if (!RecordBatchFormat.hasValidCrc(batch, 0)) {
-            throw explained(partition, offset, unreadable(partition, offset, WRONG_CHECKSUM, null));
-        }
-        return batch;
-    }
-
-    private static IOException unreadable(
-            TopicPartition partition, long offset, @Nullable String reason, @Nullable Exception cause) {
-        return new IOException(
-                "The batch at offset " + offset + " of partition " + partition.partition() + " cannot be read: "
-                        + reason,
-                cause);
+    @Override
+    public long heapBytes(long recordBytes, long headerBytes) {
+        return visitor.heapBytes(recordBytes, headerBytes);
     }
 }

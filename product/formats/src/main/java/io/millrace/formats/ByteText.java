@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.formats;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -1,7 +1,6 @@
 package io.millrace.console;
 
 import io.millrace.console.gateway.ConsoleSources;
-import io.millrace.console.gateway.QuotaWaits;
 import io.millrace.console.gateway.UserGateway;
 import io.millrace.console.groups.LagHistory;
 import io.millrace.console.view.ConsoleException;
@@ -30,7 +29,7 @@ final class ConsoleApi implements AutoCloseable {
     private final ConsoleSources sources;
     private final Executor blocking;
     private final HttpLogins logins;
-    private final QuotaWaits waits = new QuotaWaits();
+
     private final ConsoleRoutes routes;
     /** Taken after authentication, so that clients without a login cannot use them up. No request waits for a quota while it holds one. */
     private final Semaphore permits = new Semaphore(CONCURRENT_REQUESTS_MAX);
@@ -56,8 +55,8 @@ final class ConsoleApi implements AutoCloseable {
             return CompletableFuture.completedFuture(new JsonObject());
         }
         return call.blocking(() -> logins.principal(call))
-                .thenCompose(user ->
-                        serve(call, name, change, new UserGateway(sources, waits, blocking, eventLoop, user, client)));
+                .thenCompose(
+                        user -> serve(call, name, change, new UserGateway(sources, blocking, eventLoop, user, client)));
     }
 
     private CompletableFuture<@Nullable JsonObject> serve(

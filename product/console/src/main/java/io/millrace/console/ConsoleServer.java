@@ -4,7 +4,6 @@ import io.millrace.console.gateway.ConsoleSources;
 import io.millrace.console.gateway.LagSampler;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.JsonObject;
-import io.millrace.console.view.ThrottledException;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpCall;
 import io.millrace.http.HttpLogins;
@@ -13,6 +12,7 @@ import io.millrace.http.HttpRefusalException;
 import io.millrace.http.HttpRoutes;
 import io.millrace.http.PublicUrl;
 import io.millrace.http.RequestGuard;
+import io.millrace.network.user.ThrottledException;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * HTTP server of the console, and of the schema registry below {@code /registry}. It opens its port in the background, so that the broker does not wait for it, and creates the
- * pages at the first request. Requests run in a pool, a few at a time.
+ * HTTP server of the console, of the schema registry below {@code /registry}, and of the HTTP API below {@code /v1}. It opens its port in the
+ * background, so that the broker does not wait for it, and creates the pages at the first request. Requests run in a pool, a few at a time.
  */
 public final class ConsoleServer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConsoleServer.class);
@@ -49,12 +49,12 @@ public final class ConsoleServer implements AutoCloseable {
             "Cross-Origin-Resource-Policy", "same-origin",
             "Cache-Control", "no-store");
 
-    private final InetSocketAddress configured;
     private final RequestGuard guard;
     private final ConsoleSources sources;
     private final @Nullable ListenerTls tls;
     private final HttpLogins logins;
     private final HttpRoutes.Handler registry;
+    private final HttpRoutes.Handler rest;
     private final LagSampler lag;
     private final CompletableFuture<Optional<InetSocketAddress>> address = new CompletableFuture<>();
     private final HttpPort port;
@@ -65,15 +65,16 @@ public final class ConsoleServer implements AutoCloseable {
 
     /** @param tls null for plain HTTP */
     public ConsoleServer(
-            InetSocketAddress address,
+            HttpPort port,
             RequestGuard guard,
             ConsoleSources sources,
             @Nullable ListenerTls tls,
             HttpLogins logins,
-            HttpRoutes.Handler registry) {
+            HttpRoutes.Handler registry,
+            HttpRoutes.Handler rest) {
+        this.rest = rest;
         this.registry = registry;
-        this.configured = address;
-        this.port = new HttpPort("console", address);
+        this.port = port;
         this.guard = guard;
         this.sources = sources;
         this.tls = tls;
@@ -84,7 +85,7 @@ public final class ConsoleServer implements AutoCloseable {
     /**
      * Starts to open the port. Returns at once.
      *
-     * @param withPages false to serve only the schema registry
+     * @param withPages false to serve only the schema registry and the HTTP API
      */
     public void start(boolean withPages) {
         port.threads().execute(() -> listen(withPages));
@@ -110,6 +111,7 @@ public final class ConsoleServer implements AutoCloseable {
                     : _ -> error(404, "The console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms")
                             .now();
             HttpRoutes services = new HttpRoutes()
+                    .on(HttpRoutes.ANY_METHOD, "/v1(/.*)?", rest)
                     .mount(REGISTRY, registry)
                     .mount("", call -> pages.answer(call).thenApply(answer -> answer.with(HEADERS)));
             InetSocketAddress bound = port.listen(tls, call -> services.answer(call.at(withinConsole(call.path()))));
@@ -121,7 +123,7 @@ public final class ConsoleServer implements AutoCloseable {
             LOG.info(
                     "The broker runs without its console and /registry, because port {} is not available ({}). Set console.listen to"
                             + " another port, or to off",
-                    configured.getPort(),
+                    port.configuredAddress().getPort(),
                     e.getMessage());
             address.complete(Optional.empty());
         }

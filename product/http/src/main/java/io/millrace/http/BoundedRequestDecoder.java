@@ -25,8 +25,13 @@ import java.util.regex.Pattern;
 final class BoundedRequestDecoder extends HttpRequestDecoder {
     private static final Pattern LEADING_SLASHES = Pattern.compile("^//+");
 
+    /** A third of the heap of a header beside its text. */
+    private static final int HEADER_OVERHEAD_BYTES = 40;
+
     private final Queue<HttpObject> decoded;
     private int headers;
+    private int headBytes;
+    private volatile int largestHeadBytes;
 
     /** @param decoded where the next handler keeps the parts of requests. Decoding pauses while it has any */
     BoundedRequestDecoder(Queue<HttpObject> decoded) {
@@ -54,14 +59,25 @@ final class BoundedRequestDecoder extends HttpRequestDecoder {
         }
         try {
             // A base URL that ends with a slash gives //subjects, which would parse as a host.
-            URI target = new URI(LEADING_SLASHES.matcher(head.uri()).replaceFirst("/"));
+            URI target = new URI(
+                    head.uri().startsWith("//")
+                            ? LEADING_SLASHES.matcher(head.uri()).replaceFirst("/")
+                            : head.uri());
             if (target.isOpaque() || !target.getRawPath().startsWith("/")) {
                 throw new HttpRefusalException(400, "Invalid URL: the path must start with /");
             }
             return target;
         } catch (URISyntaxException e) {
-            throw new HttpRefusalException(400, "Invalid URL: " + e.getReason() + " at index " + e.getIndex());
+            throw new HttpRefusalException(
+                    400,
+                    "Invalid URL: " + e.getReason() + " at index " + e.getIndex()
+                            + ". Percent-encode special characters");
         }
+    }
+
+    /** The size of the largest URL with headers so far, for which Netty keeps a buffer. Safe for any thread. */
+    int largestHeadBytes() {
+        return largestHeadBytes;
     }
 
     /** Decodes the next part from the bytes that have arrived already. */
@@ -74,8 +90,17 @@ final class BoundedRequestDecoder extends HttpRequestDecoder {
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) throws Exception {
         if (decoded.isEmpty()) {
+            int start = bytes.readerIndex();
             super.decode(context, bytes, out);
-            headers = out.isEmpty() ? headers : 0;
+            headBytes += bytes.readerIndex() - start;
+            if (!out.isEmpty()) {
+                if (out.getFirst() instanceof HttpRequest) {
+                    int before = largestHeadBytes;
+                    largestHeadBytes = Math.max(before, headBytes + headers * HEADER_OVERHEAD_BYTES);
+                }
+                headers = 0;
+                headBytes = 0;
+            }
         }
     }
 

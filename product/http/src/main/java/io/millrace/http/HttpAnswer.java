@@ -1,5 +1,6 @@
 package io.millrace.http;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -18,7 +19,7 @@ public final class HttpAnswer {
     @Nullable
     HttpBody stream;
 
-    Supplier<HttpAnswer> ifBusy = () -> text(503, BUSY).with(Map.of("Retry-After", "1"));
+    Supplier<HttpAnswer> ifBusy = () -> error(503, BUSY).with(Map.of("Retry-After", "1"));
 
     /** A response without a body. */
     public HttpAnswer(int status) {
@@ -40,6 +41,16 @@ public final class HttpAnswer {
 
     public static HttpAnswer text(int status, @Nullable String text) {
         return new HttpAnswer(status, "text/plain; charset=utf-8", Utils.utf8(text + '\n'));
+    }
+
+    public static HttpAnswer json(int status, String json) {
+        return new HttpAnswer(status, "application/json", Utils.utf8(json + '\n'));
+    }
+
+    public static HttpAnswer error(int status, @Nullable String message) {
+        return json(
+                status,
+                JsonNodeFactory.instance.objectNode().put("error", message).toString());
     }
 
     /** Adds headers, and returns this response. */

@@ -7,11 +7,14 @@ import java.net.InetAddress;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.regex.MatchResult;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +27,12 @@ public final class HttpCall {
 
     /** The parts of a request that routing does not change. */
     record Exchange(
-            HttpRequest head, URI target, HttpConnection connection, IncomingBody body, CompletableFuture<?> ended) {}
+            HttpRequest head,
+            URI target,
+            HttpConnection connection,
+            IncomingBody body,
+            CompletableFuture<?> ended,
+            CompletableFuture<?> abandoned) {}
 
     HttpCall(Exchange exchange, String path, @Nullable MatchResult match) {
         this.exchange = exchange;
@@ -70,6 +78,41 @@ public final class HttpCall {
         return head().headers().get(name);
     }
 
+    /** All headers in their order. A character of a value stands for one byte. */
+    public Iterable<Map.Entry<String, String>> headers() {
+        return head().headers();
+    }
+
+    /** The declared size of the body; -1 if it is chunked. */
+    public long bodyBytes() {
+        return HttpUtil.isTransferEncodingChunked(head()) ? -1 : HttpUtil.getContentLength(head(), 0L);
+    }
+
+    /** The thread of the connection. It rejects tasks when the port is closed. */
+    public ScheduledExecutorService eventLoop() {
+        return exchange.connection().channel.eventLoop();
+    }
+
+    /** The pool of the port, for work that may block. */
+    public Executor threads() {
+        return exchange.connection().port.threads();
+    }
+
+    /**
+     * Declares a stream or a long poll, once and after the login. Until the request has ended, its connection counts for the
+     * {@link ConnectionBudget} instead of the much lower limit of the port.
+     *
+     * @throws HttpRefusalException with 503 if the budget is used up
+     */
+    public void park() throws HttpRefusalException {
+        exchange.connection().park(exchange.ended());
+    }
+
+    /** Completes if the client closes its side during this request. A body that is not read delays this. The handler must still answer. */
+    public CompletableFuture<?> abandoned() {
+        return exchange.abandoned().copy();
+    }
+
     /** The other end of the connection, which can be a proxy. */
     public InetAddress peer() {
         return exchange.connection().peer;
@@ -88,14 +131,18 @@ public final class HttpCall {
 
     /** Reads the whole body. Fails with an {@link HttpRefusalException}: 413 above the limit, 503 without memory, 400 if it is malformed. */
     public CompletableFuture<byte[]> wholeBody(int bytesMax) {
-        return exchange.body().whole(HttpUtil.getContentLength(head(), 0L), bytesMax);
+        return exchange.body().whole(bodyBytes(), bytesMax, false);
+    }
+
+    /** As {@link #wholeBody}, for a handler that has reserved the memory in a budget of its own. */
+    public CompletableFuture<byte[]> reservedBody(int bytesMax) {
+        return exchange.body().whole(bodyBytes(), bytesMax, true);
     }
 
     /** Runs work that may block in the pool of the port. */
     public <T> CompletableFuture<T> blocking(Callable<T> work) {
         try {
-            return CompletableFuture.supplyAsync(
-                    () -> call(work), exchange.connection().port.threads());
+            return CompletableFuture.supplyAsync(() -> call(work), threads());
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(new IOException("The broker is shutting down", e));
         }

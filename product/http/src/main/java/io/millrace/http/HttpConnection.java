@@ -55,8 +55,9 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private int waitedTicks;
     private int progressBytes;
     private int heldBytes;
+    private boolean advancing;
 
-    private record Current(IncomingBody body, OutgoingAnswer answer) {
+    private record Current(IncomingBody body, OutgoingAnswer answer, CompletableFuture<?> abandoned) {
         boolean isAnswered() {
             return answer.ended.isDone();
         }
@@ -89,6 +90,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void channelActive(ChannelHandlerContext context) {
         port.addConnections(channel.parent(), 1);
+        port.budget.addDescriptors(1);
         long tickMs = port.limits.clientWaitMs() / WAIT_TICKS;
         var ticks = channel.eventLoop().scheduleWithFixedDelay(this::tick, tickMs, tickMs, TimeUnit.MILLISECONDS);
         var _ = channel.closeFuture().addListener(_ -> ticks.cancel(false));
@@ -109,12 +111,26 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof ChannelInputShutdownEvent) {
             inputEnded = true;
+            if (current != null) {
+                current.abandoned.complete(null);
+            }
             advance();
         }
     }
 
     /** Consumes what has arrived, as far as the current request allows. */
     void advance() {
+        if (!advancing) {
+            advancing = true;
+            try {
+                consumeReceived();
+            } finally {
+                advancing = false;
+            }
+        }
+    }
+
+    private void consumeReceived() {
         while (channel.isActive()) {
             if (current != null && current.isAnswered() && current.body.isComplete()) {
                 if (!current.answer.keepsAlive()) {
@@ -163,7 +179,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     private void start(HttpRequest head) {
-        Current request = new Current(new IncomingBody(this), new OutgoingAnswer(this, head));
+        Current request =
+                new Current(new IncomingBody(this), new OutgoingAnswer(this, head), new CompletableFuture<>());
+        if (inputEnded) {
+            request.abandoned.complete(null);
+        }
         current = request;
         waitedTicks = 0;
         var _ = request.answer.ended.thenRun(() -> ended(request.body));
@@ -185,17 +205,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             var _ = channel.writeAndFlush(
                     new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.CONTINUE));
         }
-        var exchange = new HttpCall.Exchange(head, target, this, request.body, request.answer.ended);
+        var exchange = new HttpCall.Exchange(head, target, this, request.body, request.answer.ended, request.abandoned);
         return CompletableFuture.completedFuture(new HttpCall(exchange, target.getRawPath(), null))
                 .thenCompose(handler::answer);
     }
 
     private static HttpAnswer failed(Throwable failure) {
         if (HttpCall.cause(failure) instanceof IOException e) {
-            return HttpAnswer.text(e instanceof HttpRefusalException refusal ? refusal.status() : 503, e.getMessage());
+            return HttpAnswer.error(e instanceof HttpRefusalException refusal ? refusal.status() : 503, e.getMessage());
         }
         LOG.error("Cannot answer an HTTP request", failure);
-        return HttpAnswer.text(500, "This failed unexpectedly. The log of the broker has the details");
+        return HttpAnswer.error(500, "This failed unexpectedly. The log of the broker has the details");
     }
 
     private void send(OutgoingAnswer outgoing, HttpAnswer answer) {
@@ -215,6 +235,16 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         execute(this::advance);
     }
 
+    /** See {@link HttpCall#park}. Safe for any thread. */
+    void park(CompletableFuture<?> ended) throws HttpRefusalException {
+        int slots = port.budget.acquire(decoder.largestHeadBytes());
+        port.addConnections(channel.parent(), -1);
+        var _ = ended.thenRun(() -> {
+            port.addConnections(channel.parent(), 1);
+            port.budget.release(slots);
+        });
+    }
+
     /** Runs a task on the event loop, never within the caller. Returns false if the port is closed. */
     boolean execute(Runnable task) {
         try {
@@ -228,7 +258,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     /** Sets the size of the body that this connection keeps on the heap, unless the port has no room for it. */
     boolean tryHold(int bytes) {
         int large = bytes > HttpLimits.PIECE_BYTES ? bytes : 0;
-        boolean fits = port.tryResizeBody(heldBytes, large);
+        boolean fits = large == heldBytes || port.tryResizeBody(heldBytes, large);
         heldBytes = fits ? large : heldBytes;
         return fits;
     }
@@ -268,10 +298,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     public void channelInactive(ChannelHandlerContext context) {
         received.forEach(ReferenceCountUtil::release);
         received.clear();
+        port.budget.addDescriptors(-1);
         if (current == null) {
             port.addConnections(channel.parent(), -1);
             return;
         }
+        current.abandoned.complete(null);
         current.body.fail(new IOException("The connection is closed"));
         var _ = current.answer.ended.thenRun(() -> port.addConnections(channel.parent(), -1));
         if (current.answer.isStream()) {

@@ -5,7 +5,7 @@ import java.net.InetSocketAddress;
 /**
  * The limits of one HTTP port.
  *
- * @param connections further ones wait to be accepted. Above half of them, each response closes its connection
+ * @param connections further ones wait to be accepted. Above half of them, each response closes its connection. Parked ones do not count
  * @param largeBodyBytes the heap for bodies above {@link #PIECE_BYTES} while they are received or sent. A single body always fits
  * @param clientWaitMs how long the port waits for the headers of a request, and for each {@link #PROGRESS_BYTES} of bodies in either direction
  */
@@ -23,6 +23,11 @@ public record HttpLimits(int connections, long largeBodyBytes, long clientWaitMs
         long heap = Runtime.getRuntime().maxMemory();
         boolean isLocal = !address.isUnresolved() && address.getAddress().isLoopbackAddress();
         return new HttpLimits(isLocal ? 2048 : Math.clamp(heap >> 20, 256, 2048), heap / 16, 30_000);
+    }
+
+    /** These limits with at most so many connections. */
+    public HttpLimits atMost(int connectionsMax) {
+        return new HttpLimits(Math.min(connections, connectionsMax), largeBodyBytes, clientWaitMs);
     }
 
     /** The requests that one service may have in progress. Connections remain for the others of its port. */

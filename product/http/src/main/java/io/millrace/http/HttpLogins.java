@@ -11,6 +11,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -30,10 +32,14 @@ public final class HttpLogins {
     private static final Pattern SESSION_TOKEN = Pattern.compile("\\p{XDigit}{" + 2 * TOKEN_BYTES + '}');
     private static final long CHECKED_PASSWORD_MS_MAX = TimeUnit.MINUTES.toMillis(10);
 
+    /** Short, because the identity provider can withdraw a key. */
+    private static final long CHECKED_TOKEN_MS_MAX = 5_000;
+
     private final HttpSecurity security;
     private final Supplier<ClusterImage> image;
     private final SecureRandom random = new SecureRandom();
     private final CheckedPasswords<Session> passwords = new CheckedPasswords<>(random);
+    private final CheckedPasswords<Session> tokens = new CheckedPasswords<>(random);
     /** By token, oldest first. Guarded by this object. */
     private final Map<String, Session> sessions = new LinkedHashMap<>();
 
@@ -104,12 +110,15 @@ public final class HttpLogins {
     }
 
     /** @throws AuthenticationException if the user has to log in */
-    public synchronized KafkaPrincipal principal(HttpCall call) throws IOException {
+    public KafkaPrincipal principal(HttpCall call) throws IOException {
         if (!areRequired()) {
             ListenerTls tls = security.tls();
             return tls == null ? KafkaPrincipal.ANONYMOUS : tls.principal(call.tlsSession());
         }
-        Session session = sessions.get(token(call));
+        Session session;
+        synchronized (this) {
+            session = sessions.get(token(call));
+        }
         if (session == null || hasEnded(session)) {
             throw new AuthenticationException("Please log in");
         }
@@ -117,33 +126,77 @@ public final class HttpLogins {
     }
 
     /**
-     * As {@link #principal}, for programs: they can also send a password or an OAuth token with each request. It may block.
-     *
-     * @throws AuthenticationException if the login is missing or wrong
+     * As {@link #principal}, for programs: they can also send a password or an OAuth token with each request. Does not block, and
+     * completes at once if the login is known. Fails with an {@link AuthenticationException} if it is missing or wrong.
      */
-    public KafkaPrincipal principalOfProgram(HttpCall call, InetAddress client) throws IOException {
-        String token = token(call);
-        if (!areRequired() || SESSION_TOKEN.matcher(token).matches()) {
-            return principal(call);
+    public CompletableFuture<KafkaPrincipal> principalOfProgram(HttpCall call, InetAddress client) {
+        try {
+            String token = token(call);
+            if (!areRequired() || SESSION_TOKEN.matcher(token).matches()) {
+                return CompletableFuture.completedFuture(principal(call));
+            }
+            if (!token.isEmpty()) {
+                return remembered(
+                        call,
+                        tokens,
+                        client,
+                        Integer.toString(token.hashCode()),
+                        token,
+                        () -> checkToken(client, token));
+            }
+            String[] login = basicLogin(authorization(call, "Basic "));
+            return remembered(
+                    call,
+                    passwords,
+                    client,
+                    login[0],
+                    login[1],
+                    () -> checkPassword(client, login[0], login[1], CHECKED_PASSWORD_MS_MAX));
+        } catch (IOException | AuthenticationException e) {
+            return CompletableFuture.failedFuture(e);
         }
-        String basic = authorization(call, "Basic ");
-        if (token.isEmpty() && basic.isEmpty()) {
-            throw new AuthenticationException(
-                    "This request needs a login: a user and password (Basic) or a token (Bearer)");
-        }
-        return new KafkaPrincipal(
-                KafkaPrincipal.USER_TYPE, token.isEmpty() ? userOfBasic(client, basic) : userOfToken(client, token));
     }
 
-    private String userOfToken(InetAddress client, String token) throws IOException {
+    private CompletableFuture<KafkaPrincipal> remembered(
+            HttpCall call,
+            CheckedPasswords<Session> cache,
+            InetAddress client,
+            String name,
+            String secret,
+            Callable<Session> check) {
+        return cache.find(client, name, secret)
+                .filter(session -> !hasEnded(session))
+                .map(CompletableFuture::completedFuture)
+                .orElseGet(() -> call.blocking(() -> {
+                    try {
+                        Session session = check.call();
+                        cache.put(client, name, secret, session);
+                        return session;
+                    } catch (IOException e) {
+                        throw new IOException("The login cannot be checked now: " + e.getMessage(), e);
+                    }
+                }))
+                .thenApply(session -> new KafkaPrincipal(KafkaPrincipal.USER_TYPE, session.user()));
+    }
+
+    private Session checkToken(InetAddress client, String token) throws IOException {
         try {
-            return check().checkToken(client, token);
+            HttpSecurity.TokenUser user = check().checkToken(client, token);
+            long lifetimeMs = Math.min(CHECKED_TOKEN_MS_MAX, user.expiryMs() - System.currentTimeMillis());
+            return new Session(
+                    user.name(),
+                    image.get().users().get(user.name()),
+                    System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(lifetimeMs));
         } catch (IOException e) {
             throw unlessRefused(e, "invalid token. The audit log has the reason");
         }
     }
 
-    private String userOfBasic(InetAddress client, String encoded) throws IOException {
+    private static String[] basicLogin(String encoded) {
+        if (encoded.isEmpty()) {
+            throw new AuthenticationException(
+                    "This request needs a login: a user and password (Basic) or a token (Bearer)");
+        }
         String[] login;
         try {
             login = Utils.utf8(Base64.getDecoder().decode(encoded)).split(":", 2);
@@ -153,14 +206,7 @@ public final class HttpLogins {
         if (login.length < 2) {
             throw new AuthenticationException("Authentication failed: Basic needs USER:PASSWORD in Base64");
         }
-        if (passwords
-                .find(client, login[0], login[1])
-                .filter(session -> !hasEnded(session))
-                .isEmpty()) {
-            passwords.put(
-                    client, login[0], login[1], checkPassword(client, login[0], login[1], CHECKED_PASSWORD_MS_MAX));
-        }
-        return login[0];
+        return login;
     }
 
     private boolean hasEnded(Session session) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One HTTP or HTTPS port, with one event loop, and a pool for work that blocks. Its public methods are safe for any thread. */
+/** One HTTP or HTTPS port, with its event loops, and a pool for work that blocks. Its public methods are safe for any thread. */
 public final class HttpPort implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HttpPort.class);
 
@@ -35,17 +35,20 @@ public final class HttpPort implements AutoCloseable {
     private static final int BACKLOG = 1024;
 
     final HttpLimits limits;
+    final ConnectionBudget budget;
 
     private final String name;
+    private final int eventLoops;
     private final InetSocketAddress address;
     private final ExecutorService threads;
 
     /** Guarded by this object. */
     private @Nullable EventLoopGroup eventLoop;
 
-    /** Owned by the event loop, as the field below. */
-    private int connections;
+    /** Guards the changes of the two fields below. */
+    private final Object usage = new Object();
 
+    private volatile int connections;
     private long largeBodyBytes;
 
     /** @param name of the threads */
@@ -54,10 +57,25 @@ public final class HttpPort implements AutoCloseable {
     }
 
     HttpPort(String name, InetSocketAddress address, HttpLimits limits) {
+        this(name, address, limits, 1, ConnectionBudget.none());
+    }
+
+    public HttpPort(
+            String name, InetSocketAddress address, HttpLimits limits, int eventLoops, ConnectionBudget budget) {
+        this.eventLoops = eventLoops;
+        this.budget = budget;
         this.name = name;
         this.address = address;
         this.limits = limits;
         this.threads = new BlockingPool(name, BlockingPool.MANY_TASKS);
+    }
+
+    public InetSocketAddress configuredAddress() {
+        return address;
+    }
+
+    public HttpLimits limits() {
+        return limits;
     }
 
     /** Runs tasks that may block, until the port is closed. */
@@ -73,7 +91,7 @@ public final class HttpPort implements AutoCloseable {
     public synchronized InetSocketAddress listen(@Nullable ListenerTls tls, HttpRoutes.Handler handler)
             throws IOException {
         eventLoop = new MultiThreadIoEventLoopGroup(
-                1, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
+                eventLoops, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
         ChannelFuture bound = new ServerBootstrap()
                 .group(eventLoop)
                 .channel(NioServerSocketChannel.class)
@@ -110,8 +128,10 @@ public final class HttpPort implements AutoCloseable {
     }
 
     void addConnections(Channel listener, int change) {
-        connections += change;
-        listener.config().setAutoRead(connections < limits.connections());
+        synchronized (usage) {
+            connections += change;
+            listener.config().setAutoRead(connections < limits.connections());
+        }
     }
 
     /** Idle connections must leave room for new clients. Closing one without notice would fail the next request of its client. */
@@ -120,10 +140,12 @@ public final class HttpPort implements AutoCloseable {
     }
 
     boolean tryResizeBody(int fromBytes, int toBytes) {
-        long others = largeBodyBytes - fromBytes;
-        boolean fits = toBytes == 0 || others == 0 || others + toBytes <= limits.largeBodyBytes();
-        largeBodyBytes = others + (fits ? toBytes : fromBytes);
-        return fits;
+        synchronized (usage) {
+            long others = largeBodyBytes - fromBytes;
+            boolean fits = toBytes == 0 || others == 0 || others + toBytes <= limits.largeBodyBytes();
+            largeBodyBytes = others + (fits ? toBytes : fromBytes);
+            return fits;
+        }
     }
 
     /** Interrupts no thread: that would close the segment file that it reads. */

@@ -6,12 +6,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Passes a request to the first route with its method and path. Safe for any thread once all routes are added. */
 public final class HttpRoutes {
-    private static final String ANY_METHOD = "*";
+    public static final String ANY_METHOD = "*";
 
     private final List<Route> routes = new ArrayList<>();
 
@@ -38,6 +39,11 @@ public final class HttpRoutes {
 
     /** Answers with 404 if no route has the path, and with 405 if none of them has the method. */
     public CompletableFuture<HttpAnswer> answer(HttpCall call) {
+        return answer(call, HttpAnswer::new);
+    }
+
+    /** @param missing creates the responses with 404 and 405 */
+    public CompletableFuture<HttpAnswer> answer(HttpCall call, IntFunction<HttpAnswer> missing) {
         Set<String> allowed = new TreeSet<>();
         for (Route route : routes) {
             Matcher path = route.path().matcher(call.path());
@@ -49,8 +55,8 @@ public final class HttpRoutes {
             }
         }
         return allowed.isEmpty()
-                ? new HttpAnswer(404).now()
-                : new HttpAnswer(405)
+                ? missing.apply(404).now()
+                : missing.apply(405)
                         .with(Map.of("Allow", String.join(", ", allowed)))
                         .now();
     }

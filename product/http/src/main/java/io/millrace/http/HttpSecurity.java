@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
  */
 public record HttpSecurity(
         @Nullable ListenerTls tls, @Nullable LoginCheck logins, long sessionMsMax) {
+    /** @param expiryMs in ms since 1970 */
+    public record TokenUser(String name, long expiryMs) {}
+
     /** Checks passwords and tokens with the users and limits of the listener. It may block. */
     public interface LoginCheck {
         /** @throws IOException caused by an {@code AuthenticationException} if the user or the password is wrong */
@@ -24,6 +27,6 @@ public record HttpSecurity(
          *
          * @throws IOException caused by an {@code AuthenticationException} if the token is invalid, or the listener accepts none
          */
-        String checkToken(InetAddress client, String token) throws IOException;
+        TokenUser checkToken(InetAddress client, String token) throws IOException;
     }
 }

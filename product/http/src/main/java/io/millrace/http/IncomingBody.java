@@ -1,9 +1,10 @@
 package io.millrace.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,62 +16,70 @@ final class IncomingBody implements HttpBody {
     private @Nullable IOException failure;
     private boolean complete;
 
+    /** Set while the handler waits for the whole body. */
+    private @Nullable Whole whole;
+
+    private record Whole(ByteBuf bytes, boolean isReserved) {}
+
     IncomingBody(HttpConnection connection) {
         this.connection = connection;
     }
 
     @Override
     public CompletableFuture<byte[]> next() {
-        var piece = new CompletableFuture<byte[]>();
-        if (!connection.execute(() -> request(piece))) {
-            piece.completeExceptionally(new IOException("The port is closed"));
-        }
-        return piece;
+        return requestLater(null);
     }
 
-    private void request(CompletableFuture<byte[]> piece) {
+    private CompletableFuture<byte[]> requestLater(@Nullable Whole target) {
+        var result = new CompletableFuture<byte[]>();
+        if (!connection.execute(() -> request(result, target))) {
+            result.completeExceptionally(new IOException("The port is closed"));
+        }
+        return result;
+    }
+
+    private void request(CompletableFuture<byte[]> result, @Nullable Whole target) {
         if (failure != null) {
-            piece.completeExceptionally(failure);
+            result.completeExceptionally(failure);
         } else if (complete) {
-            piece.complete(new byte[0]);
+            result.complete(new byte[0]);
         } else {
-            wanted = piece;
+            wanted = result;
+            whole = target;
             connection.advance();
         }
     }
 
-    CompletableFuture<byte[]> whole(long declaredBytes, int bytesMax) {
-        var whole = new CompletableFuture<byte[]>();
+    /** @param declaredBytes -1 if the size is unknown */
+    CompletableFuture<byte[]> whole(long declaredBytes, int bytesMax, boolean isReserved) {
         if (declaredBytes > bytesMax) {
-            whole.completeExceptionally(tooLarge(bytesMax));
-        } else {
-            collect(new ByteArrayOutputStream(), bytesMax, whole);
+            return CompletableFuture.failedFuture(tooLarge(bytesMax));
         }
-        return whole;
+        int limit = declaredBytes < 0 ? bytesMax : (int) declaredBytes;
+        Whole target = new Whole(Unpooled.buffer(isReserved && declaredBytes > 0 ? limit : 0, limit), isReserved);
+        if (!connection.channel.eventLoop().inEventLoop()) {
+            return requestLater(target);
+        }
+        var result = new CompletableFuture<byte[]>();
+        request(result, target);
+        return result;
     }
 
-    private void collect(ByteArrayOutputStream bytes, int bytesMax, CompletableFuture<byte[]> whole) {
-        var _ = next().thenAcceptAsync(
-                        piece -> {
-                            bytes.writeBytes(piece);
-                            if (failure != null) {
-                                whole.completeExceptionally(failure);
-                            } else if (bytes.size() > bytesMax) {
-                                whole.completeExceptionally(tooLarge(bytesMax));
-                            } else if (!connection.tryHold(bytes.size())) {
-                                whole.completeExceptionally(new HttpRefusalException(503, HttpAnswer.BUSY));
-                            } else if (complete) {
-                                connection.tryHold(0);
-                                whole.complete(bytes.toByteArray());
-                            } else {
-                                collect(bytes, bytesMax, whole);
-                            }
-                        },
-                        connection::execute)
-                .exceptionally(cause -> {
-                    whole.completeExceptionally(cause);
-                    return null;
-                });
+    private void collect(Whole target, ByteBuf content, CompletableFuture<byte[]> result) {
+        ByteBuf bytes = target.bytes();
+        if (content.readableBytes() > bytes.maxWritableBytes()) {
+            fail(tooLarge(bytes.maxCapacity()));
+        } else if (!target.isReserved() && !connection.tryHold(bytes.readableBytes() + content.readableBytes())) {
+            fail(new HttpRefusalException(503, HttpAnswer.BUSY));
+        } else {
+            bytes.writeBytes(content);
+            if (complete) {
+                wanted = null;
+                whole = null;
+                connection.tryHold(0);
+                result.complete(ByteBufUtil.getBytes(bytes, 0, bytes.readableBytes(), false));
+            }
+        }
     }
 
     private static HttpRefusalException tooLarge(int bytesMax) {
@@ -90,15 +99,20 @@ final class IncomingBody implements HttpBody {
         complete = content instanceof LastHttpContent;
         CompletableFuture<byte[]> piece = wanted;
         if (piece != null && (complete || content.content().isReadable())) {
-            wanted = null;
             connection.progressed(content.content().readableBytes());
-            piece.complete(ByteBufUtil.getBytes(content.content()));
+            if (whole != null) {
+                collect(whole, content.content(), piece);
+            } else {
+                wanted = null;
+                piece.complete(ByteBufUtil.getBytes(content.content()));
+            }
         }
     }
 
     /** Fails the current read and all later ones. */
     void fail(IOException cause) {
         failure = cause;
+        whole = null;
         if (wanted != null) {
             wanted.completeExceptionally(cause);
             wanted = null;

@@ -2,6 +2,7 @@ package io.millrace.http;
 
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.DateFormatter;
+import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -12,6 +13,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.AsciiString;
 import java.time.Instant;
 import java.util.Date;
 import java.util.Objects;
@@ -23,6 +25,8 @@ final class OutgoingAnswer {
     /** Clients should drop an idle connection this long before the port does. */
     private static final int KEEP_ALIVE_MARGIN_SECONDS = 5;
 
+    private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
+
     final CompletableFuture<?> ended = new CompletableFuture<>();
 
     private final HttpConnection connection;
@@ -30,6 +34,8 @@ final class OutgoingAnswer {
     private @Nullable HttpBody stream;
     private boolean keepsAlive;
     private boolean writing;
+
+    private record FormattedDate(long second, AsciiString text) {}
 
     OutgoingAnswer(HttpConnection connection, HttpRequest request) {
         this.connection = connection;
@@ -53,10 +59,12 @@ final class OutgoingAnswer {
         boolean knowsChunks = !request.protocolVersion().equals(HttpVersion.HTTP_1_0);
         stream = isHead ? null : answer.stream;
         keepsAlive = mayKeepAlive && HttpUtil.isKeepAlive(request) && (stream == null || knowsChunks);
-        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status));
-        HttpHeaders headers = head.headers()
-                .set("Date", DateFormatter.format(Date.from(Instant.now())))
-                .set("Connection", keepsAlive ? "keep-alive" : "close");
+        boolean isOnePiece = answer.stream == null && !isHead && answer.body.length <= HttpLimits.PIECE_BYTES;
+        var status = HttpResponseStatus.valueOf(answer.status);
+        DefaultHttpResponse head = isOnePiece
+                ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(answer.body))
+                : new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
+        HttpHeaders headers = head.headers().set("Date", date()).set("Connection", keepsAlive ? "keep-alive" : "close");
         answer.headers.forEach(headers::set);
         if (keepsAlive) {
             headers.set(
@@ -70,10 +78,23 @@ final class OutgoingAnswer {
         }
         if (stream != null) {
             write(head, this::pull);
+        } else if (isOnePiece) {
+            write(head, () -> ended.complete(null));
         } else {
             var _ = connection.channel.write(head);
             writeFrom(answer.body, isHead ? answer.body.length : 0, this::finish);
         }
+    }
+
+    private static AsciiString date() {
+        long second = System.currentTimeMillis() / 1000;
+        FormattedDate date = lastDate;
+        if (date.second() != second) {
+            date = new FormattedDate(
+                    second, new AsciiString(DateFormatter.format(Date.from(Instant.ofEpochSecond(second)))));
+            lastDate = date;
+        }
+        return date.text();
     }
 
     private void pull() {

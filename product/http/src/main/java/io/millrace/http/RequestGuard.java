@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Also rejects requests through a reverse proxy, unless {@link ProxySettings} allow them.
  *
- * @param hostName the name in {@code console.listen} or {@code schema.registry.listen}
+ * @param hostName the name in {@code console.listen}, {@code http.listen} or {@code schema.registry.listen}
  * @param tls whether the console uses HTTPS. Then every name is allowed, because the browser checks it against the certificate
  */
 public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
@@ -93,7 +93,7 @@ public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
         String host = sender.host();
         if (host == null || !(anyHost || isOwnHost(host) || isPublicHost(host))) {
             return Optional.of("This port is only served under its IP address, localhost or the hosts in"
-                    + " console.listen, console.public.url and schema.registry.listen, not as " + host);
+                    + " console.listen, console.public.url, http.listen and schema.registry.listen, not as " + host);
         }
         String origin = sender.origin();
         if (origin != null && !isOwnOrigin(origin, host, sender.proxied())) {

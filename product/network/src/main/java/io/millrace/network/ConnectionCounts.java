@@ -18,6 +18,11 @@ final class ConnectionCounts {
     private int listeners;
     private int total;
 
+    /** The file descriptors that HTTP connections leave for those that are counted here. */
+    private int descriptors = Integer.MAX_VALUE;
+
+    private int httpConnections;
+
     ConnectionCounts(ConnectionQuota quota) {
         this.quota = quota;
     }
@@ -65,7 +70,7 @@ final class ConnectionCounts {
     }
 
     synchronized boolean isBelowBrokerLimit() {
-        return total < quota.max();
+        return total < quota.max() && total < descriptors;
     }
 
     synchronized boolean isBelowListenerLimit(String listener) {
@@ -82,6 +87,13 @@ final class ConnectionCounts {
                 .filter(each -> each.getValue() > quota.max() / 2)
                 .map(Map.Entry::getKey)
                 .findAny();
+    }
+
+    /** See {@link NetworkServer#addHttpConnections}. */
+    synchronized int addHttp(int change, int descriptorsMax) {
+        httpConnections += change;
+        descriptors = descriptorsMax - httpConnections;
+        return descriptors - total;
     }
 
     /** Number of connections above the broker's limit. */

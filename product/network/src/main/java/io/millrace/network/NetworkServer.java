@@ -267,6 +267,19 @@ public final class NetworkServer implements AutoCloseable {
         countChanged();
     }
 
+    /**
+     * Counts HTTP connections, which share the file descriptors for clients with this server. Returns the number of free ones.
+     *
+     * @param change negative for closed connections
+     */
+    public int addHttpConnections(int change, int descriptorsMax) {
+        int free = counts.addHttp(change, descriptorsMax);
+        if (change < 0) {
+            slots.resumeWaiting();
+        }
+        return free;
+    }
+
     private void countChanged() {
         if (counts.excess() > 0 || slots.addressToShrink().isPresent()) {
             closeExcess();

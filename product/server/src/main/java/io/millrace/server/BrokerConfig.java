@@ -6,6 +6,7 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.rest.RestSettings;
 import io.millrace.security.ClusterSecrets;
 import io.millrace.server.settings.AuditSettings;
 import io.millrace.server.settings.ClusterSettings;
@@ -30,6 +31,7 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
  * @param metrics the address of the Prometheus endpoint
  * @param console the address of the web console
  * @param registry the address of the schema registry's own port
+ * @param http the address of the HTTP API's own port
  * @param consoleProxy the console's rules for a reverse proxy
  * @param properties all keys that were set, validated
  */
@@ -44,6 +46,8 @@ public record BrokerConfig(
         Optional<ListenerConfig> metrics,
         Optional<ListenerConfig> console,
         Optional<ListenerConfig> registry,
+        Optional<ListenerConfig> http,
+        RestSettings rest,
         ProxySettings consoleProxy,
         StaticConfig properties) {
     public BrokerConfig {

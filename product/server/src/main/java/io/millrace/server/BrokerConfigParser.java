@@ -10,6 +10,7 @@ import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.monitoring.metrics.export.OtlpSettings;
+import io.millrace.rest.RestSettings;
 import io.millrace.security.ClusterSecrets;
 import io.millrace.server.settings.ConsoleRegistrySettings;
 import java.io.IOException;
@@ -150,6 +151,8 @@ final class BrokerConfigParser {
                         .map(text -> ListenerConfigParser.http(BrokerConfigs.METRICS_LISTEN, text, insecure)),
                 httpPort(BrokerConfigs.CONSOLE_LISTEN, values, isExposable),
                 httpPort(BrokerConfigs.SCHEMA_REGISTRY_LISTEN, values, isExposable),
+                httpPort(BrokerConfigs.HTTP_LISTEN, values, isExposable),
+                RestSettings.of(values),
                 ProxySettings.of(
                         values.string(BrokerConfigs.CONSOLE_PUBLIC_URL),
                         listeners.getFirst().isSasl(),

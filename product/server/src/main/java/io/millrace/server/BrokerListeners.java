@@ -144,8 +144,9 @@ final class BrokerListeners implements AutoCloseable {
         }
 
         @Override
-        public String checkToken(InetAddress client, String token) throws IOException {
-            return Await.response(sasl.logInWithToken(client, token)).user();
+        public HttpSecurity.TokenUser checkToken(InetAddress client, String token) throws IOException {
+            var login = Await.response(sasl.logInWithToken(client, token));
+            return new HttpSecurity.TokenUser(login.user(), login.expiryMs());
         }
     }
 

@@ -5,10 +5,12 @@ import io.millrace.console.ConsoleServer;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.controller.QuorumState;
+import io.millrace.rest.RestRoute;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -78,12 +80,23 @@ public final class BrokerServer implements AutoCloseable {
 
     /** Completes with the address of the web console, or without one if it is off or its port is taken. */
     public CompletableFuture<Optional<InetSocketAddress>> consoleAddress() {
-        return broker.console().thenApply(address -> address.filter(_ -> config.hasConsolePages()));
+        return broker.http().console().thenApply(address -> address.filter(_ -> config.hasConsolePages()));
+    }
+
+    /** The URL of the HTTP API's own port, if {@code http.listen} is set. */
+    public Optional<String> httpUrl() {
+        return broker.http().own().map(this::url);
+    }
+
+    /** The routes of the HTTP API. */
+    public List<RestRoute> httpRoutes() {
+        return broker.http().routes().routes();
     }
 
     /** Completes with the URL of the schema registry: on its own port, or else on that of the console, if either is open. */
     public CompletableFuture<Optional<String>> registryUrl() {
-        return broker.console()
+        return broker.http()
+                .console()
                 .thenApply(console -> broker.registry()
                         .address()
                         .map(this::url)

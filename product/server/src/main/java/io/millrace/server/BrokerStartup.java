@@ -99,7 +99,6 @@ final class BrokerStartup {
      *
      * @param failure completes, with the reason, when the broker cannot go on
      * @param clientProperties a file that this start has written for clients
-     * @param console completes with the address of the web console, if its port is open
      */
     record Started(
             ClusterNode node,
@@ -109,7 +108,7 @@ final class BrokerStartup {
             Optional<InetSocketAddress> metricsAddress,
             Optional<Path> clientProperties,
             RegistrySetup registry,
-            CompletableFuture<Optional<InetSocketAddress>> console) {}
+            HttpSetup.Ports http) {}
 
     private BrokerStartup(BrokerConfig config, OpenedResources opened) {
         this.config = config;
@@ -185,7 +184,7 @@ final class BrokerStartup {
                 metricsAddress,
                 clientProperties,
                 registry,
-                http.startConsole(network, metadata, storage, brokers, dispatcher, operations, activity));
+                http.start(network, metadata, storage, brokers, dispatcher, operations, activity));
     }
 
     private Network openNetwork() throws IOException {
@@ -251,7 +250,8 @@ final class BrokerStartup {
         return new Storage(
                 logDirs,
                 settings,
-                Math.min(descriptors.connections(), metadata.memory().connectionsMax()));
+                Math.min(descriptors.connections(), metadata.memory().connectionsMax()),
+                descriptors.connections());
     }
 
     private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {

@@ -6,26 +6,48 @@ import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.console.ConsoleServer;
 import io.millrace.console.gateway.ConsoleSources;
+import io.millrace.http.ConnectionBudget;
 import io.millrace.http.HttpLimits;
+import io.millrace.http.HttpLogins;
+import io.millrace.http.HttpPort;
+import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
-import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.network.user.QuotaWaits;
+import io.millrace.network.user.UserRequests;
 import io.millrace.registry.http.RegistryService;
+import io.millrace.rest.RestSources;
+import io.millrace.rest.routes.RouteTable;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.StartupStages.Brokers;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.StartupStages.Network;
 import io.millrace.server.StartupStages.Storage;
 import io.millrace.server.settings.ConsoleRegistrySettings;
+import io.millrace.server.settings.NetworkSettings;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens the HTTP ports of the console and the schema registry. */
+/** Opens the HTTP ports of the console, the schema registry and the HTTP API. */
 record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources opened) {
     private static final Logger LOG = LoggerFactory.getLogger(HttpSetup.class);
+
+    private static final int CONNECTIONS_MIN = 32;
+
+    /**
+     * The ports that serve the HTTP API.
+     *
+     * @param console completes with the address of the web console, if its port is open
+     * @param own that of {@code http.listen}
+     */
+    record Ports(
+            CompletableFuture<Optional<InetSocketAddress>> console,
+            Optional<InetSocketAddress> own,
+            RouteTable routes) {}
 
     void startRegistry() throws IOException {
         if (config.registry().isPresent()) {
@@ -33,7 +55,7 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
         }
     }
 
-    CompletableFuture<Optional<InetSocketAddress>> startConsole(
+    Ports start(
             Network network,
             Metadata metadata,
             Storage storage,
@@ -42,36 +64,90 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
             OperationDispatcher operations,
             ClusterActivity activity)
             throws IOException {
-        if (config.console().isEmpty()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        ListenerConfig first = config.listeners().getFirst();
-        if (!config.hasConsolePages()) {
-            LOG.info("The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms");
-        }
-        ListenerConfig address = config.console().get();
-        LeaderLogs leaders =
-                new LeaderLogs(metadata.log()::image, storage.logDirs().replicas(), activity.requests());
-        ConsoleSources sources = new ConsoleSources(
+
+        var broker = new UserRequests.Broker(
                 metadata.brokerId(),
-                first.name(),
-                metadata.log(),
-                metadata.config(),
+                config.listeners().getFirst().name(),
                 network.server(),
                 dispatcher,
                 operations,
                 brokers.connections(),
+                new QuotaWaits());
+        var leaders = new LeaderLogs(metadata.log()::image, storage.logDirs().replicas(), activity.requests());
+        var routes = new RouteTable(new RestSources(
+                broker,
+                metadata.log(),
+                brokers.requests(),
+                leaders,
+                registry.router()::transport,
+                topic -> storage.topicSettings()
+                        .settings(metadata.log().image(), topic)
+                        .log()
+                        .maxMessageBytes(),
+                config.rest()));
+        int descriptors = storage.descriptors();
+        // Streams leave a sixteenth of the descriptors to other clients.
+        var budget = new ConnectionBudget(
+                Runtime.getRuntime().maxMemory(),
+                change -> network.server().addHttpConnections(change, descriptors) - descriptors / 16);
+        var shared = new Shared(
+                network.listeners().firstSecurity().tls(), routes, budget, Math.max(CONNECTIONS_MIN, descriptors / 4));
+        Optional<InetSocketAddress> own = config.http().isEmpty()
+                ? Optional.empty()
+                : Optional.of(startApi(config.http().get(), shared));
+        if (config.console().isEmpty()) {
+            return new Ports(CompletableFuture.completedFuture(Optional.empty()), own, routes);
+        }
+        var sources = new ConsoleSources(
+                broker,
+                metadata.log(),
+                metadata.config(),
                 leaders,
                 activity,
                 metadata.node()::controllerId,
                 registry.router()::transport,
-                ConsoleRegistrySettings.transport(EffectiveConfig.staticValues(config.properties()))
-                        .map(transport -> opened.add(transport)));
-        ListenerTls tls = network.listeners().firstSecurity().tls();
-        RequestGuard guard = new RequestGuard(address.host(), tls != null, config.consoleProxy());
-        RegistryService schemas = new RegistryService(registry.http(), guard, HttpLimits.of(address.address()));
+                ConsoleRegistrySettings.transport(config.values()).map(transport -> opened.add(transport)));
+        return new Ports(startConsole(config.console().get(), shared, sources), own, routes);
+    }
+
+    private record Shared(@Nullable ListenerTls tls, RouteTable routes, ConnectionBudget budget, int connectionsMax) {
+        HttpPort port(String name, InetSocketAddress address, int eventLoops) {
+            return new HttpPort(name, address, HttpLimits.of(address).atMost(connectionsMax), eventLoops, budget);
+        }
+    }
+
+    private InetSocketAddress startApi(ListenerConfig address, Shared shared) throws IOException {
+        var guard = new RequestGuard(
+                address.host(),
+                shared.tls() != null,
+                new ProxySettings(null, config.consoleProxy().allowed()));
+        HttpPort port = opened.add(shared.port("http", address.address(), NetworkSettings.eventLoops(config.values())));
+        try {
+            return port.listen(
+                    shared.tls(), shared.routes().service(guard, registry.http().logins()));
+        } catch (IOException e) {
+            throw new IOException(
+                    "Cannot listen on " + address.hostAndPort() + " for the HTTP API. Set http.listen to a free port",
+                    e);
+        }
+    }
+
+    private CompletableFuture<Optional<InetSocketAddress>> startConsole(
+            ListenerConfig address, Shared shared, ConsoleSources sources) throws IOException {
+        if (!config.hasConsolePages()) {
+            LOG.info("The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms");
+        }
+        var guard = new RequestGuard(address.host(), shared.tls() != null, config.consoleProxy());
+        HttpPort port = shared.port("console", address.address(), 1);
+        HttpLogins logins = registry.http().logins();
         ConsoleServer console = opened.add(new ConsoleServer(
-                address.address(), guard, sources, tls, registry.http().logins(), schemas));
+                port,
+                guard,
+                sources,
+                shared.tls(),
+                logins,
+                new RegistryService(registry.http(), guard, port.limits()),
+                shared.routes().service(guard, logins)));
         console.start(config.hasConsolePages());
         return console.address();
     }

@@ -34,8 +34,12 @@ final class StartupStages {
     /** The client port. Its listeners are opened when their addresses are needed. */
     record Network(BrokerListeners listeners, PeerConnectionRouter router, NetworkServer server) {}
 
-    /** The logs of this broker, and how many connections the limit of open files and the heap leave room for. */
-    record Storage(LocalLogDirs logDirs, TopicSettingsResolver topicSettings, int connectionsMax) {}
+    /**
+     * The logs of this broker, and how many connections the limit of open files and the heap leave room for.
+     *
+     * @param descriptors for the connections of all clients, with those over HTTP
+     */
+    record Storage(LocalLogDirs logDirs, TopicSettingsResolver topicSettings, int connectionsMax, int descriptors) {}
 
     /**
      * Replication from other brokers and requests to all brokers, including this one.

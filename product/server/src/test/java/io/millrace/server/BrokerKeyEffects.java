@@ -171,6 +171,9 @@ final class BrokerKeyEffects {
                 true);
         add("console.listen", "off", config -> config.console().isPresent(), false);
         add("schema.registry.listen", "8081", config -> config.registry().isPresent(), true);
+        add("http.listen", "8082", config -> config.http().isPresent(), true);
+        add("http.allowed.origins", "http://A:80", config -> config.rest().allows("http://a"), true);
+        add("http.request.max.bytes", "5000", config -> config.rest().bodyBytesMax(), 5000);
         add("metrics.listen", "9464", config -> config.metrics().isPresent(), true);
         addValue("num.network.threads", "24", values -> NetworkSettings.eventLoops(values, 32), 24);
         add("socket.request.max.bytes", "5000", network.andThen(NetworkConfig::requestBytesMax), 5000);

@@ -4,15 +4,11 @@ import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.broker.activity.ReportOperation;
-import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.lag.Await;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.lag.GroupPosition;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.RemoteLeaders;
-import io.millrace.broker.operation.OperationContext;
-import io.millrace.broker.quota.ClientLimits;
-import io.millrace.broker.quota.QuotaLimit;
 import io.millrace.broker.verdict.ClusterFacts;
 import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.console.view.ConsoleException;
@@ -26,35 +22,27 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.CordonedLogDirs;
-import io.millrace.network.NetworkServer;
+import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
-import java.lang.management.ThreadMXBean;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -70,10 +58,9 @@ public final class UserGateway implements ConsoleView {
     private static final int DOWNLOAD_WAIT_MS = 8_000;
 
     private final ConsoleSources sources;
-    private final QuotaWaits waits;
+
     private final ClientAccess access;
-    private final LocalRequests.User user;
-    private final LocalRequests local;
+    private final UserRequests requests;
     private final GroupReports groups;
 
     /** Builds the answer of a page. */
@@ -85,50 +72,31 @@ public final class UserGateway implements ConsoleView {
     /** @param eventLoop one thread, which runs the handlers of this broker */
     public UserGateway(
             ConsoleSources sources,
-            QuotaWaits waits,
             Executor blocking,
             ScheduledExecutorService eventLoop,
             KafkaPrincipal principal,
             InetAddress address) {
-        NetworkServer network = sources.network();
         this.sources = sources;
-        this.waits = waits;
-        this.access = new ClientAccess(network.authorizer(), principal, address.getHostAddress())
-                .withClientId(OffsetChanges.CONSOLE_CLIENT_ID);
-        this.user = new LocalRequests.User(
-                access,
-                address,
-                eventLoop,
-                network.clientQuotas(),
-                network.requestStats().clients());
-        this.local = new LocalRequests(blocking, sources.listenerName(), user);
+        this.requests = new UserRequests(
+                sources.broker(),
+                new ForwardedUser(principal, address, OffsetChanges.CONSOLE_CLIENT_ID),
+                blocking,
+                eventLoop);
+        this.access = requests.access();
         this.groups = new GroupReports(sources, access);
-        local.serve(sources.dispatcher());
     }
 
     /** Runs a page, and counts its CPU time for the user's request quota. */
     public @Nullable JsonObject serve(Work page) throws ConsoleException, IOException {
-        ClientLimits limits = user.limits();
-        if (limits.request() == null) {
-            return run(page);
-        }
-        waits.requireNone(limits.request(), brokerId());
-        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
-        long startNanos = threads.getCurrentThreadCpuTime();
-        try {
-            return run(page);
-        } finally {
-            long nanos = threads.getCurrentThreadCpuTime() - startNanos;
-            waits.add(limits.request(), brokerId(), user.quotas().chargeTime(limits, nanos));
-        }
-    }
-
-    private @Nullable JsonObject run(Work page) throws ConsoleException, IOException {
+        requests.requireRequestQuota();
+        long begun = requests.beginWork();
         try {
             return page.run(this);
         } catch (IOException e) {
             UserRegistry.throwRefusal(e);
             throw e;
+        } finally {
+            requests.endWork(begun);
         }
     }
 
@@ -149,10 +117,7 @@ public final class UserGateway implements ConsoleView {
 
     @Override
     public void require(AclOperation operation, ResourceType type, String name) {
-        if (!access.permits(operation, type, name)) {
-            throw new AuthorizationException(access.principal() + " needs the operation " + operation + " on "
-                    + type.name().toLowerCase(Locale.ROOT) + " " + name + ".");
-        }
+        requests.require(operation, type, name);
     }
 
     @Override
@@ -163,44 +128,15 @@ public final class UserGateway implements ConsoleView {
     @Override
     public <T extends ApiMessage> T send(int broker, short version, ApiMessage request, T response) throws IOException {
         ApiKeys key = ApiKeys.forId(request.apiKey());
-        waits.requireNone(byteQuota(key), broker);
+        requests.requireByteQuota(key, broker);
         try {
-            return Await.response(sendAsUser(broker, key, version, request, response));
+            return Await.response(requests.send(broker, key, version, request, response));
         } catch (IOException e) {
             if (e.getCause() instanceof ApiException refusal) {
                 throw refusal;
             }
             throw e;
         }
-    }
-
-    private <T extends ApiMessage> CompletableFuture<T> sendAsUser(
-            int broker, ApiKeys key, short version, ApiMessage request, T response) {
-        var forwarded = new ForwardedUser(access.principal(), user.address(), access.clientId());
-        QuotaLimit quota = byteQuota(key);
-        return (broker == brokerId()
-                        ? local.send(broker, key, version, request, response)
-                        : sources.peers().sendFor(forwarded, broker, key, version, request, response))
-                .thenApply(answer -> {
-                    waits.add(quota, broker, TimeUnit.MILLISECONDS.toNanos(throttleMs(answer)));
-                    return answer;
-                });
-    }
-
-    private @Nullable QuotaLimit byteQuota(ApiKeys key) {
-        return switch (key) {
-            case PRODUCE -> user.limits().produce();
-            case FETCH -> user.limits().fetch();
-            default -> null;
-        };
-    }
-
-    private static int throttleMs(ApiMessage response) {
-        return switch (response) {
-            case ProduceResponseData produced -> produced.throttleTimeMs();
-            case FetchResponseData fetched -> fetched.throttleTimeMs();
-            default -> 0;
-        };
     }
 
     @Override
@@ -224,9 +160,9 @@ public final class UserGateway implements ConsoleView {
         require(AclOperation.READ, ResourceType.TOPIC, id.topic());
         int leader = leader(id);
         if (!again) {
-            waits.requireNone(byteQuota(ApiKeys.FETCH), leader);
+            requests.requireByteQuota(ApiKeys.FETCH, leader);
         }
-        return new RemoteLeaders(this::sendAsUser).read(leader, id, offset, maxBytes, DOWNLOAD_WAIT_MS);
+        return new RemoteLeaders(requests).read(leader, id, offset, maxBytes, DOWNLOAD_WAIT_MS);
     }
 
     private int leader(TopicPartition id) throws IOException {
@@ -364,11 +300,7 @@ public final class UserGateway implements ConsoleView {
 
     @Override
     public OperationClient operations() {
-        return new OperationContext(
-                sources.operations(),
-                access,
-                false,
-                count -> user.quotas().changePartitions(user(), access.clientId(), count, true) == 0);
+        return requests.operations();
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.millrace.console.records.NewestMatches.Position;
 import io.millrace.console.records.NewestMatches.Step;
 import io.millrace.console.records.RecordQuery.Match;
 import io.millrace.console.view.ConsoleView;
-import io.millrace.console.view.ThrottledException;
+import io.millrace.network.user.ThrottledException;
 import io.millrace.protocol.records.FetchedBatches;
 import java.io.IOException;
 import java.util.ArrayDeque;

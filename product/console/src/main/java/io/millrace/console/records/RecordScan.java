@@ -4,7 +4,7 @@ import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.DamageRow;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleView;
-import io.millrace.console.view.ThrottledException;
+import io.millrace.network.user.ThrottledException;
 import io.millrace.protocol.records.FetchedBatches;
 import io.millrace.protocol.records.FetchedBatches.Visitor;
 import java.io.IOException;

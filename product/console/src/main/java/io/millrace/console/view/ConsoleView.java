@@ -12,6 +12,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.network.user.ThrottledException;
 import io.millrace.protocol.operation.OperationClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -28,7 +28,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.function.IntConsumer;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.apache.kafka.common.utils.Utils;
 
 /** Answers the HTTP requests of the schema registry on one port. Every error has the registry's JSON body. Safe for any thread. */
@@ -71,7 +70,8 @@ public final class RegistryService implements HttpRoutes.Handler {
 
     @Override
     public CompletableFuture<HttpAnswer> answer(HttpCall call) {
-        return call.blocking(() -> authenticate(call))
+        return CompletableFuture.completedFuture(call)
+                .thenComposeAsync(this::authenticate, call.threads())
                 .thenCompose(user -> admit(call, user))
                 .exceptionally(failure -> refused(failed(HttpCall.cause(failure))))
                 .thenApply(response -> encode(call, response));
@@ -89,24 +89,22 @@ public final class RegistryService implements HttpRoutes.Handler {
         };
     }
 
-    private ClientAccess authenticate(HttpCall call) throws IOException {
+    private CompletableFuture<ClientAccess> authenticate(HttpCall call) {
         RequestGuard.Sender sender = RequestGuard.Sender.of(call);
         Optional<String> rejection = guard.rejectionOfProgram(sender, call.header("User-Agent"));
         if (rejection.isPresent()) {
-            throw new HttpRefusalException(403, rejection.get());
+            return CompletableFuture.failedFuture(new HttpRefusalException(403, rejection.get()));
         }
         String type = RequestGuard.mediaType(sender);
         if (call.method().equals("POST") && FORM_TYPES.contains(type)) {
-            throw new HttpRefusalException(
-                    415, "The content type " + type + " is not supported. Send the header Content-Type: " + JSON);
+            return CompletableFuture.failedFuture(new HttpRefusalException(
+                    415, "The content type " + type + " is not supported. Send the header Content-Type: " + JSON));
         }
         InetAddress client = guard.clientAddress(sender, call.peer());
-        try {
-            KafkaPrincipal principal = parts.logins().principalOfProgram(call, client);
-            return new ClientAccess(parts.authorizer(), principal, client.getHostAddress()).withClientId(CLIENT_ID);
-        } catch (IOException e) {
-            throw new IOException("The login cannot be checked now: " + e.getMessage(), e);
-        }
+        return parts.logins()
+                .principalOfProgram(call, client)
+                .thenApply(principal -> new ClientAccess(parts.authorizer(), principal, client.getHostAddress())
+                        .withClientId(CLIENT_ID));
     }
 
     private CompletableFuture<RegistryResponse> admit(HttpCall call, ClientAccess user) {

@@ -46,6 +46,9 @@ public final class BrokerConfigs {
     public static final String METRICS_OTLP_HEADERS = "metrics.otlp.headers";
     public static final String METRICS_OTLP_INTERVAL_MS = "metrics.otlp.interval.ms";
     public static final String CONSOLE_LISTEN = "console.listen";
+    public static final String HTTP_LISTEN = "http.listen";
+    public static final String HTTP_ALLOWED_ORIGINS = "http.allowed.origins";
+    public static final String HTTP_REQUEST_MAX_BYTES = "http.request.max.bytes";
     public static final String SCHEMA_REGISTRY_LISTEN = "schema.registry.listen";
     public static final String CONSOLE_PUBLIC_URL = "console.public.url";
     public static final String CONSOLE_REGISTRY_PREFIX = "console.schema.registry.";

@@ -76,6 +76,16 @@ final class BrokerNodeKeys {
                         .doc("PORT or HOST:PORT of the schema registry, such as 8081. Set it for clients that need the"
                                 + " registry at the root of a URL, instead of /registry on the console's address. It has"
                                 + " the TLS settings, users and ACLs of the first listener."),
+                broker(BrokerConfigs.HTTP_LISTEN, STRING, null, ValidValues.any())
+                        .doc(
+                                "PORT or HOST:PORT of the HTTP API, such as 8082. Set it to serve applications without the console, or clients of"
+                                        + " Confluent's REST Proxy. It has the TLS settings, users and ACLs of the first listener."),
+                broker(BrokerConfigs.HTTP_ALLOWED_ORIGINS, LIST, "", ValidValues.any())
+                        .doc(
+                                "Origins whose web pages may use the HTTP API, such as https://app.example.com. Set it for browsers that send or read records."),
+                broker(BrokerConfigs.HTTP_REQUEST_MAX_BYTES, INT, "8388608", ValidValues.atLeast(1024))
+                        .doc(
+                                "Largest body with records that the HTTP API accepts, also after decompression; at most 1/32 of the heap. Raise it for senders with larger batches."),
                 broker(BrokerConfigs.ADVERTISED_LISTENERS, LIST, null, ValidValues.notEmpty())
                         .doc("Addresses that the broker gives to clients, as NAME://HOST:PORT. Set it if clients"
                                 + " need other addresses than those in listeners, for example behind NAT."));

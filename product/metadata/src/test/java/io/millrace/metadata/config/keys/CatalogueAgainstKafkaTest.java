@@ -70,6 +70,9 @@ class CatalogueAgainstKafkaTest {
             "remote.storage.s3.region",
             "remote.storage.url",
             "schema.registry.listen",
+            "http.listen",
+            "http.allowed.origins",
+            "http.request.max.bytes",
             "ssl.principal.alternative.name",
             "super.users");
 

@@ -1,7 +1,6 @@
-package io.millrace.console.gateway;
+package io.millrace.network.user;
 
 import io.millrace.broker.quota.QuotaLimit;
-import io.millrace.console.view.ThrottledException;
 import java.math.BigDecimal;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -9,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the throttle times that brokers have given users of the console, who have no connection that could be muted. A wait belongs to one
+ * Remembers the throttle times that brokers have given users of HTTP ports, who have no connection that could be muted. A wait belongs to one
  * quota on one broker, so a change of that quota ends it, and other pages stay usable. Safe for any thread.
  */
 public final class QuotaWaits {

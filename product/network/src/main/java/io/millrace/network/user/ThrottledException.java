@@ -1,4 +1,4 @@
-package io.millrace.console.view;
+package io.millrace.network.user;
 
 import java.io.IOException;
 import java.io.Serial;

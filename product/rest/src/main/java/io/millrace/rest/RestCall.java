@@ -1,0 +1,56 @@
+package io.millrace.rest;
+
+import io.millrace.formats.registry.RegistryClient;
+import io.millrace.http.HttpCall;
+import io.millrace.http.HttpLogins;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.network.user.UserRequests;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+
+/**
+ * One request of a user who has logged in. Safe for any thread.
+ *
+ * @param requests sends Kafka requests and operations as that user. Their futures complete on any thread
+ */
+public record RestCall(
+        HttpCall http, QueryParameters query, UserRequests requests, RestSources sources, HttpLogins logins) {
+    public ClusterImage image() {
+        return sources.metadata().image();
+    }
+
+    /** Checks the permission, and returns the topic. Throws if either is missing. */
+    public TopicImage topic(String name, AclOperation operation) {
+        requests.require(operation, ResourceType.TOPIC, name);
+        return image().topic(name).orElseThrow(() -> unknownTopic(name));
+    }
+
+    public static RestException unknownTopic(String name) {
+        return new RestException(404, "There is no topic " + name + ". Create it with: millrace topic create " + name);
+    }
+
+    /** The cluster's schema registry, with the user's permissions. Its methods block. */
+    public RegistryClient registry() {
+        return new RegistryClient(sources.registry().apply(requests.access()));
+    }
+
+    /** Runs work that may block in the pool of the port, and counts its CPU time for the user's quota. */
+    public <T> CompletableFuture<T> blocking(Callable<T> work) {
+        return http.blocking(() -> {
+            long begun = requests.beginWork();
+            try {
+                return work.call();
+            } finally {
+                requests.endWork(begun);
+            }
+        });
+    }
+
+    /** Checks the login again, for a stream. Fails if the user is deleted, the password has changed or the token has expired. */
+    public CompletableFuture<?> checkLogin() {
+        return logins.principalOfProgram(http, requests.identity().address());
+    }
+}

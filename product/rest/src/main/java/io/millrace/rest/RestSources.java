@@ -1,0 +1,26 @@
+package io.millrace.rest;
+
+import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.formats.registry.RegistryTransport;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.network.user.UserRequests;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.security.acl.ClientAccess;
+import java.util.function.Function;
+import java.util.function.ToIntFunction;
+
+/**
+ * The parts of the broker that the HTTP API uses.
+ *
+ * @param asBroker sends requests with the rights of the broker itself
+ * @param registry reaches the cluster's schema registry as a user
+ * @param messageBytesMax finds {@code max.message.bytes} of a topic
+ */
+public record RestSources(
+        UserRequests.Broker broker,
+        MetadataLog metadata,
+        BrokerRequests asBroker,
+        LeaderLogs leaders,
+        Function<ClientAccess, RegistryTransport> registry,
+        ToIntFunction<String> messageBytesMax,
+        RestSettings settings) {}

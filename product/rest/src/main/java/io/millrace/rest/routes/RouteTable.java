@@ -1,0 +1,57 @@
+package io.millrace.rest.routes;
+
+import io.millrace.http.HttpAnswer;
+import io.millrace.http.HttpLogins;
+import io.millrace.http.HttpRoutes;
+import io.millrace.http.RequestGuard;
+import io.millrace.rest.RestRoute;
+import io.millrace.rest.RestService;
+import io.millrace.rest.RestSources;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
+
+/** Lists the routes of the HTTP API. All ports of a broker share one table, which the first request creates. */
+public final class RouteTable {
+    private final RestSources sources;
+
+    /** Guarded by this object. */
+    private final List<RestRoute> routes = new ArrayList<>();
+
+    public RouteTable(RestSources sources) {
+        this.sources = sources;
+    }
+
+    /** The handler of one port. */
+    public HttpRoutes.Handler service(RequestGuard guard, HttpLogins logins) {
+        var created = new AtomicReference<@Nullable RestService>();
+        return call -> {
+            RestService service = created.get();
+            if (service == null) {
+                service = new RestService(sources, routes(), guard, logins);
+                created.set(service);
+            }
+            return service.answer(call);
+        };
+    }
+
+    /** Each route below {@code /v1} needs an entry in {@code openapi.json}. */
+    public synchronized List<RestRoute> routes() {
+        if (routes.isEmpty()) {
+            routes.add(new RestRoute("GET", "/v1/openapi.json", Set.of(), call -> call.blocking(RouteTable::openApi)));
+        }
+        return List.copyOf(routes);
+    }
+
+    private static HttpAnswer openApi() throws IOException {
+        try (InputStream file = RouteTable.class.getResourceAsStream("openapi.json")) {
+            return new HttpAnswer(
+                    200, "application/json", Objects.requireNonNull(file).readAllBytes());
+        }
+    }
+}

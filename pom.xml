@@ -75,6 +75,8 @@
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
     <archunit.version>1.5.0</archunit.version>
+    <!-- a commit: only files that have changed since then are formatted -->
+    <format.since>NONE</format.since>
     <!-- Tests end before the optimising compiler pays off. -->
     <surefire.args>-Xmx512m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
@@ -562,6 +564,7 @@
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>
         <configuration>
+          <ratchetFrom>${format.since}</ratchetFrom>
           <java>
             <palantirJavaFormat>
               <version>2.103.0</version>

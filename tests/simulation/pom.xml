@@ -37,4 +37,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <profile>
+      <!-- Long simulations gain from the optimising compiler, if it inlines little. -->
+      <id>long</id>
+      <activation>
+        <property>
+          <name>!excludedGroups</name>
+        </property>
+      </activation>
+      <properties>
+        <surefire.args>-Xms512m -Xmx512m -XX:+UseSerialGC -XX:InlineSmallCode=500 -XX:FreqInlineSize=70 -XX:MaxInlineLevel=6 --enable-native-access=ALL-UNNAMED</surefire.args>
+      </properties>
+    </profile>
+  </profiles>
 </project>

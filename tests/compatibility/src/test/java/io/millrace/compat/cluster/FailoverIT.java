@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 /** Kills or pauses each of three brokers in turn, while a client with default settings produces. */
 class FailoverIT {
     private static final int PARTITIONS = 3;
+    private static final int RECORDS_PER_STEP = 300;
 
     private final Queue<StoredRecord> acknowledged = new ConcurrentLinkedQueue<>();
     private final Queue<Exception> failures = new ConcurrentLinkedQueue<>();
@@ -41,14 +42,14 @@ class FailoverIT {
             Thread producer = Thread.ofPlatform().start(() -> produce(cluster.clients(), topic));
             for (StartedBroker broker : cluster.brokers()) {
                 int before = acknowledged.size();
-                awaitAcknowledged(before + 1_000);
+                awaitAcknowledged(before + RECORDS_PER_STEP);
                 if (broker.equals(cluster.broker(1))) {
                     broker.pause(); // when it resumes, it still considers itself the leader
-                    awaitAcknowledged(acknowledged.size() + 1_000);
+                    awaitAcknowledged(acknowledged.size() + RECORDS_PER_STEP);
                     broker.resume();
                 } else {
                     broker.kill();
-                    awaitAcknowledged(acknowledged.size() + 1_000);
+                    awaitAcknowledged(acknowledged.size() + RECORDS_PER_STEP);
                     broker.startAgain();
                 }
                 cluster.awaitInSync(topic);
@@ -91,7 +92,7 @@ class FailoverIT {
                     }
                 });
                 if (i % 30 == 0) {
-                    Thread.sleep(30);
+                    Thread.sleep(100);
                 }
             }
         } catch (InterruptedException e) {

@@ -52,7 +52,7 @@ final class ClusterFaultsIT {
     private static final int BROKERS = Integer.getInteger("compat.campaign.brokers", 3);
     private static final int SECONDS = Integer.getInteger("compat.campaign.seconds", 90);
     private static final long PRODUCER_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(6);
-    private static final int BURST = 30;
+    private static final int BURST = 60;
     private static final List<String> ENABLED_FAULTS = Pattern.compile(",")
             .splitAsStream(System.getProperty("compat.campaign.faults", ""))
             .filter(each -> !each.isEmpty())

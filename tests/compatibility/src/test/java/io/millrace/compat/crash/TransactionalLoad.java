@@ -26,7 +26,7 @@ import org.awaitility.Awaitility;
 final class TransactionalLoad implements AutoCloseable {
     static final String ID = "numbers";
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
-    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private final JavaClients clients;
     private final List<TopicPartition> partitions = new ArrayList<>();

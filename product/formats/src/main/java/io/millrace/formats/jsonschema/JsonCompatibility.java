@@ -17,8 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * Checks that the reader's schema accepts every value that the writer's accepts. What cannot be shown counts as a problem. Two exceptions
- * follow the rules that Confluent documents: the reader's {@code oneOf} counts as {@code anyOf} if the writer has one too, and a required
- * field may be missing if the reader has a default for it.
+ * keep changes possible that Confluent allows: only the writer's usual records must avoid a second branch of a {@code oneOf}, and a
+ * required field may be missing if the reader has a default for it.
  */
 final class JsonCompatibility {
     private static final int PROBLEMS_MAX = 20;
@@ -35,6 +35,7 @@ final class JsonCompatibility {
     private final JsonEquivalence equivalence;
     private final JsonStructureRules structure;
     private final JsonOverlap overlaps;
+    private final OneOfChanges oneOfChanges;
 
     /** Comparisons that are running or have passed. A recursive schema meets them again. A failure takes back those that began after it. */
     private final LinkedHashSet<Question> assumed = new LinkedHashSet<>();
@@ -50,6 +51,7 @@ final class JsonCompatibility {
         this.writerSchema = UnevaluatedKeywords.simplified(writer.schema(), budget);
         this.equivalence = new JsonEquivalence(readerSchema, writerSchema, budget);
         this.overlaps = new JsonOverlap(readerSchema, writerSchema, budget);
+        this.oneOfChanges = new OneOfChanges(readerSchema, writerSchema, budget, equivalence, overlaps);
         this.structure = new JsonStructureRules(readerSchema, writerSchema, budget, this::compare);
     }
 
@@ -168,7 +170,7 @@ final class JsonCompatibility {
                 problems.addAll(compareBranches(keyword, read.path(keyword), written.only(kind), path));
             }
         }
-        if (problems.isEmpty() && read.has("oneOf") && written.all("oneOf").isEmpty()) {
+        if (problems.isEmpty() && read.has("oneOf")) {
             overlap(read.path("oneOf"), written).ifPresent(reason -> problems.add(path.subject() + ": " + reason));
         }
         return problems;
@@ -176,11 +178,17 @@ final class JsonCompatibility {
 
     /** The reader rejects a value that matches two branches of its {@code oneOf}. */
     private Optional<String> overlap(JsonNode branches, WrittenValues written) {
-        boolean replacesAnyOf = written.all("anyOf").stream().anyMatch(any -> any.size() > 1);
-        return (replacesAnyOf ? overlaps.find(branches, written.kinds()) : overlaps.findLikely(branches, written))
-                .map(
-                        pair -> "the writer may allow a value that matches the branches " + pair
-                                + " of the reader's oneOf, which rejects it. Use anyOf, or give each branch a required field with its own const");
+        Optional<String> found;
+        if (!written.all("oneOf").isEmpty()) {
+            found = oneOfChanges.newOverlap(branches, written);
+        } else if (written.all("anyOf").stream().anyMatch(any -> any.size() > 1)) {
+            found = overlaps.find(branches, written.kinds());
+        } else {
+            found = overlaps.findLikely(branches, written);
+        }
+        return found.map(
+                pair -> "the writer may allow a value that matches the branches " + pair
+                        + " of the reader's oneOf, which rejects it. Use anyOf, or give each branch a required field with its own const");
     }
 
     /** One branch has to accept all the values. If none does, the problems are those of the closest branch of the same type. */

@@ -16,10 +16,9 @@ import java.util.stream.Stream;
 /** Finds branches that may match the same value. Types, enums, bounds and required fields can show that two do not. */
 final class JsonOverlap {
     /** A field that tells branches apart is near the top, and recursive schemas have no end. */
-    private static final int DEPTH_MAX = 3;
+    static final int DEPTH_MAX = 3;
 
-    private static final List<String> UNJUDGED =
-            List.of("pattern", "format", "not", "if", "contains", "anyOf", "oneOf");
+    private static final List<String> UNJUDGED = List.of("format", "not", "if", "contains");
 
     private final LinkedSchema schema;
     private final LinkedSchema writer;
@@ -35,7 +34,8 @@ final class JsonOverlap {
     /** The numbers of the first two branches that may share a value of these kinds, such as "1 and 3". */
     Optional<String> find(JsonNode branches, Set<JsonKind> kinds) {
         return known.computeIfAbsent(branches, _ -> new HashMap<>())
-                .computeIfAbsent(kinds, _ -> search(branches, kinds, values -> isEmpty(values, 0)));
+                .computeIfAbsent(
+                        kinds, _ -> search(branches, kinds, _ -> false, values -> isEmpty(values, 0), _ -> false));
     }
 
     /**
@@ -43,19 +43,34 @@ final class JsonOverlap {
      * an open object could never become one of several event types, which Confluent's registry allows.
      */
     Optional<String> findLikely(JsonNode branches, WrittenValues written) {
-        return search(branches, written.kinds(), values -> isUnlikely(values, written, 0));
+        return findLikely(branches, written, _ -> false, _ -> false);
     }
 
-    private Optional<String> search(JsonNode branches, Set<JsonKind> kinds, Predicate<WrittenValues> excluded) {
+    /**
+     * @param skipped branches that no record of the writer matches
+     * @param harmless values of two branches that the writer rejects too
+     */
+    Optional<String> findLikely(
+            JsonNode branches, WrittenValues written, Predicate<JsonNode> skipped, Predicate<WrittenValues> harmless) {
+        return search(branches, written.kinds(), skipped, values -> isUnlikely(values, written, 0), harmless);
+    }
+
+    private Optional<String> search(
+            JsonNode branches,
+            Set<JsonKind> kinds,
+            Predicate<JsonNode> skipped,
+            Predicate<WrittenValues> excluded,
+            Predicate<WrittenValues> harmless) {
         var all = new WrittenValues(List.of(), kinds, List.of());
         List<Integer> earlier = new ArrayList<>();
         for (int second = 0; second < branches.size(); second++) {
             WrittenValues values = all.and(List.of(branches.get(second)), schema);
-            if (excluded.test(values)) {
+            if (skipped.test(branches.get(second)) || excluded.test(values)) {
                 continue;
             }
             for (int first : earlier) {
-                if (!excluded.test(values.and(List.of(branches.get(first)), schema))) {
+                WrittenValues shared = values.and(List.of(branches.get(first)), schema);
+                if (!excluded.test(shared) && !harmless.test(shared)) {
                     return Optional.of((first + 1) + " and " + (second + 1));
                 }
             }
@@ -64,26 +79,45 @@ final class JsonOverlap {
         return Optional.empty();
     }
 
+    /** Tests if none of the writer's usual values is among the reader's, whichever branches they take. */
+    boolean isUnlikely(WrittenValues read, WrittenValues written, int depth) {
+        budget.enter();
+        boolean unlikely = keywordsExclude(read, written, depth)
+                || read.undecidedCombination()
+                        .map(choice -> choice.valueStream()
+                                .allMatch(branch -> isUnlikely(read.choose(choice, branch, schema), written, depth)))
+                        .or(() -> written.undecidedCombination()
+                                .map(choice -> choice.valueStream()
+                                        .allMatch(branch ->
+                                                isUnlikely(read, written.choose(choice, branch, writer), depth))))
+                        .orElse(false);
+        budget.leave();
+        return unlikely;
+    }
+
+    /** A new pattern matches some strings of a writer that allows any text. */
+    private static boolean hasOtherPattern(WrittenValues read, WrittenValues written) {
+        return !written.all("pattern").containsAll(read.all("pattern"))
+                && Stream.of("pattern", "format", "enum")
+                        .anyMatch(keyword -> !written.all(keyword).isEmpty());
+    }
+
     /** A new keyword that cannot be judged is assumed to exclude the writer's values. */
-    private boolean isUnlikely(WrittenValues read, WrittenValues written, int depth) {
-        // Has parts of two schemas, so its references cannot be followed.
-        var both = new WrittenValues(
-                Stream.concat(read.parts().stream(), written.parts().stream()).toList(),
-                read.kinds().stream().filter(written.kinds()::contains).collect(Collectors.toSet()),
-                List.of());
+    private boolean keywordsExclude(WrittenValues read, WrittenValues written, int depth) {
+        WrittenValues both = read.sharedWith(written);
         budget.charge(1L + both.parts().size());
         return lacksCommonConstant(both)
                 || UNJUDGED.stream().anyMatch(keyword -> !written.all(keyword).containsAll(read.all(keyword)))
                 || both.kinds().stream()
                         .allMatch(kind -> JsonBoundRules.excludeAll(both.parts(), kind)
+                                || (kind == JsonKind.STRING && hasOtherPattern(read, written))
                                 || (kind == JsonKind.OBJECT
                                         && depth < DEPTH_MAX
                                         && hasUnlikelyFields(read, written, depth)));
     }
 
     private boolean hasUnlikelyFields(WrittenValues read, WrittenValues written, int depth) {
-        Set<String> declared = new HashSet<>(written.required());
-        written.all("properties").forEach(fields -> fields.fieldNames().forEachRemaining(declared::add));
+        Set<String> declared = written.declared();
         Set<String> needed = read.required();
         budget.charge((long) declared.size() + needed.size());
         Predicate<String> unlikely =

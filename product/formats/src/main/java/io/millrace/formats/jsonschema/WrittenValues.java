@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -49,6 +50,14 @@ record WrittenValues(List<JsonNode> parts, Set<JsonKind> kinds, List<JsonNode> d
         return values;
     }
 
+    /** The values that are also among those of another schema. The references of the result cannot be followed. */
+    WrittenValues sharedWith(WrittenValues other) {
+        return new WrittenValues(
+                Stream.concat(parts.stream(), other.parts.stream()).toList(),
+                kinds.stream().filter(other.kinds::contains).collect(Collectors.toSet()),
+                List.of());
+    }
+
     WrittenValues only(JsonKind kind) {
         return new WrittenValues(parts, EnumSet.of(kind), decided);
     }
@@ -73,6 +82,13 @@ record WrittenValues(List<JsonNode> parts, Set<JsonKind> kinds, List<JsonNode> d
                 .filter(part -> part.has(keyword))
                 .map(part -> part.path(keyword))
                 .toList();
+    }
+
+    /** The fields that are required or have a subschema. */
+    Set<String> declared() {
+        Set<String> declared = new HashSet<>(required());
+        all("properties").forEach(fields -> fields.fieldNames().forEachRemaining(declared::add));
+        return declared;
     }
 
     Set<String> required() {

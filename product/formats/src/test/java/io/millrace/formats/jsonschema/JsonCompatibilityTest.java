@@ -56,7 +56,7 @@ class JsonCompatibilityTest {
             {'uniqueItems':true}            | {}                              | uniqueItems
             {'oneOf':[{'type':'null'},{'type':'number'}]} | {'type':['null','integer']} |
             {'type':['null','number']}      | {'anyOf':[{'type':'null'},{'type':'integer'}]} |
-            {'oneOf':[OPEN{'a':{'type':'null'}}},OPEN{'b':{'type':'null'}}}]} | {'oneOf':[OPEN{'b':{'type':'null'}}}]} |
+            {'oneOf':[OPEN{'a':{'type':'null'}}},OPEN{'b':{'type':'null'}}}]} | {'oneOf':[OPEN{'b':{'type':'null'}}}]} | branches 1 and 2
             {'oneOf':[{'type':'null'}]}     | {'oneOf':[{'type':'null'},{'type':'string'}]} | no branch of the reader's oneOf accepts the writer's string
             {'oneOf':[{'type':'null'},OPEN{'a':{'type':'integer'}}}]} | {'oneOf':[{'type':'null'},OPEN{'a':{'type':'number'}}}]} | Field 'a': the reader's type is integer
             {'allOf':[{'minimum':1}]}       | {'allOf':[{'maximum':5},{'minimum':2}]} |
@@ -114,6 +114,43 @@ class JsonCompatibilityTest {
         }
     }
 
+    /** The columns are the branches that stay, those of the writer, those of the reader, and a record that only the writer accepts. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'type':'null'} | {'type':'integer'} | {'type':'integer'},{'type':'number'} | 1
+            {'type':'null'} | {'type':'integer'} | {'type':'integer'},{'type':'integer'} | 1
+            {'type':'null'} | {'type':'integer'} | {'type':'integer'},{'anyOf':[{'type':'string'},{'type':'number'}]} | 1
+            {'type':'null'} | {'type':'integer'} | {'type':'number'},{'type':'string'} |
+            {'type':'null'} | {'type':'string'} | {'type':'string'},{'type':'string','pattern':'a'} | 'a'
+            {'type':'null'} | {'oneOf':[{'type':'integer'}]} | {'oneOf':[{'type':'integer'},{'type':'number'}]} | 1
+            {'type':'integer'} | {'type':'string'} | {'type':['string','number']} | 1
+            {'type':'integer'} | {'type':'number'} | {'type':'number'},{'type':'string'} |
+            {'type':'integer'} | {'type':'number'} | {'type':['number','string']} |
+            {'maximum':5} | {'minimum':3} | {'minimum':1} | 2
+            {'maximum':5} | {'minimum':3,'maximum':8} | {'minimum':3,'maximum':9} |
+            {'const':'a'} | {'const':'b'} | {'enum':['a','b']} | 'a'
+            CLOSED{'id':{},'a':{}}} | CLOSED{'id':{},'b':{}}} | CLOSED{'id':{},'b':{},'c':{}}} |
+            CLOSED{'id':{},'a':{}}} | CLOSED{'id':{},'b':{}}} | CLOSED{'id':{},'b':{}}},CLOSED{'id':{},'c':{}}} |
+            CLOSED{'id':{},'a':{}}} | CLOSED{'id':{},'b':{}}} | CLOSED{'id':{},'b':{},'a':{}}} | {'a':1}
+            OPEN{},'required':['a']} | OPEN{},'required':['b']} | OPEN{},'required':['b']},OPEN{},'required':['c']} |
+            OPEN{},'required':['a']} | OPEN{},'required':['b']} | OPEN{}} | {'a':1}
+            OPEN{'k':{'const':1},'a':{}}} | OPEN{'k':{'const':2}}} | OPEN{'k':{'const':2}}},OPEN{'k':{'const':3}}} |
+            OPEN{'k':{'const':1}},'required':['k']} | {'type':'null'} | {'type':'null'},OPEN{'k':{'const':2}}} |
+            OPEN{'k':{'const':1}},'required':['k']} | OPEN{'k':{'const':2}}} | OPEN{'k':{'enum':[1,2]}}} | {'k':1}
+            """)
+    void refusesOnlyNewOverlapsOfAOneOf(String kept, String before, String after, String lost) throws Exception {
+        ParsedSchema writer = parse(expand("{'oneOf':[" + kept + "," + before + "]}"));
+        ParsedSchema reader = parse(expand("{'oneOf':[" + kept + "," + after + "]}"));
+
+        if (lost == null) {
+            assertThat(reader.problemsReading(writer)).isEmpty();
+        } else {
+            assertThat(violation(writer, lost)).isEmpty();
+            assertThat(violation(reader, lost)).isNotEmpty();
+            assertThat(reader.problemsReading(writer)).isNotEmpty();
+        }
+    }
+
     @Test
     void replacesAnyOfByOneOfOnlyIfARequiredFieldTellsTheBranchesApart() throws Exception {
         String events = expand("{'%s':[OPEN{'kind':{'const':'a'}}},OPEN{'kind':{'const':'b'}},'required':['%s']}]}");
@@ -150,13 +187,13 @@ class JsonCompatibilityTest {
         List<String> events = IntStream.range(0, 300)
                 .mapToObj(event -> IntStream.range(0, 20)
                         .mapToObj(field -> "'f" + (event + field) + "':{'type':'string'}")
-                        .collect(Collectors.joining(",", expand("CLOSED{"), "}}")))
+                        .collect(Collectors.joining(",", expand("CLOSED{"), "},'required':['f" + event + "']}")))
                 .toList();
         ParsedSchema older = parse("{'oneOf':" + events.subList(1, events.size()) + "}");
         ParsedSchema newer = parse("{'oneOf':" + events + "}");
 
         assertThat(newer.problemsReading(older)).isEmpty();
-        assertThat(violation(newer, "{'f318':'x'}")).isEmpty();
+        assertThat(violation(newer, "{'f299':'x','f318':'x'}")).isEmpty();
     }
 
     @Test

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param content a byte array if the format is {@link #BINARY}. Otherwise a string, number, boolean, byte array or null, or a map or list of
  *     these
  * @param schemaId the id that the bytes or their header name, also if it is unknown
- * @param problem why the bytes were not decoded, as a sentence for users
+ * @param problem why the bytes were not decoded, or why the content may be that of another Protobuf message, as a sentence for users
  * @param message the full name of a Protobuf message that is not the first of its schema
  */
 public record DecodedBytes(

@@ -6,6 +6,7 @@ import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.MessageChoice;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.IOException;
@@ -123,13 +124,18 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
     private static DecodedBytes bySchema(ByteBuffer bytes, FramedBytes framed, ParsedSchema schema) {
         try {
             FramedBytes.Payload payload = framed.payload(schema);
-            Object content = schema.decode(payload.bytes(), payload.messageIndexes());
-            List<Integer> indexes = payload.messageIndexes();
+            MessageChoice choice = payload.message(schema);
+            List<Integer> indexes = choice.indexes();
+            Object content = schema.decode(payload.bytes(), indexes);
+            String ambiguity = choice.ambiguity();
+            if (ambiguity != null && choice.isArbitrary()) {
+                return DecodedBytes.undecoded(bytes, framed.id(), ambiguity);
+            }
             String message = indexes.isEmpty() || indexes.equals(List.of(0))
                     ? null
                     : schema.recordName(indexes).orElse(null);
             return new DecodedBytes(
-                    schema.type().label() + ", schema " + framed.id(), content, framed.id(), null, message);
+                    schema.type().label() + ", schema " + framed.id(), content, framed.id(), ambiguity, message);
         } catch (SchemaMismatchException e) {
             return withoutSchema(bytes, framed, "The bytes do not fit schema " + framed.id() + ": " + e.getMessage());
         }

@@ -103,6 +103,9 @@ public final class RecordText {
             if (decoded.message() != null) {
                 json.writeStringField(name + "Message", decoded.message());
             }
+            if (decoded.problem() != null) {
+                json.writeStringField(name + "Warning", decoded.problem());
+            }
         }
     }
 

@@ -3,12 +3,14 @@ package io.millrace.formats;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.registry.ScriptedRegistry;
 import io.millrace.formats.schema.InputNotation;
+import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -103,6 +105,53 @@ class RecordDecodingTest {
                 .hasMessageEndingWith("--ignore-unknown-fields");
         assertThatThrownBy(() -> encoder.encode("{\"n\":[]}", notation))
                 .hasMessageNotContaining("--ignore-unknown-fields");
+    }
+
+    /** The index 1 is Paid if the map entry is counted, and otherwise Refunded. Only the field 1 fits both. */
+    @ParameterizedTest
+    @CsvSource(textBlock = """
+            source,   0, 0805, Order.Paid,     false
+            source,   1, 1005, Order.Paid,     false
+            source,   1, 1805, Order.Refunded, false
+            source,   2, 0805, Order.Refunded, false
+            source,   1, 0805, Order.Refunded, true
+            source,   1, 2005, Order.Refunded, true
+            compiled, 0, 0805, Order.Paid,     false
+            compiled, 1, 1805, Order.Refunded, false
+            compiled, 1, 0805, Order.Paid,     true
+            released, 1, 1805, Order.Refunded, false
+            released, 1, 0805, Order.Paid,     true
+            imported, 1, 1005, Order.Paid,     false
+            imported, 1, 1805, Order.Refunded, false
+            imported, 1, 0805,               , true
+            mapLast,  1, 0805, Order.Refunded, false
+            """)
+    void choosesAMessageAfterAMapByItsBytesOrNamesTheCandidates(
+            String form, int index, String payload, @Nullable String message, boolean isAmbiguous) throws Exception {
+        String file = "syntax = \"proto3\"; message Order { %s %s }";
+        String map = "map<string, string> labels = 1;";
+        String nested = "message Paid { int32 a = 1; int32 b = 2; } message Refunded { int32 c = 1; int32 d = 3; }";
+        var source = SchemaParser.parseNew(new SchemaText(SchemaType.PROTOBUF, file.formatted(map, nested)));
+        registry.with(
+                "events",
+                5,
+                SchemaType.PROTOBUF,
+                switch (form) {
+                    case "source" -> source.canonical();
+                    case "compiled" -> source.withOtherIndexes().orElseThrow().canonical();
+                    case "released" -> source.formerText(false).orElseThrow();
+                    case "imported" -> file.formatted(map, nested);
+                    default -> file.formatted(nested, map);
+                });
+
+        DecodedBytes decoded = decode(decoding, "000000000504000" + 2 * index + payload, null);
+
+        assertThat(decoded.message()).isEqualTo(message);
+        if (isAmbiguous) {
+            assertThat(decoded.problem()).contains("Order.Paid", "Order.Refunded");
+        } else {
+            assertThat(decoded.problem()).isNull();
+        }
     }
 
     /** Without their ids, the payloads would pass for Protobuf, text and MessagePack. */

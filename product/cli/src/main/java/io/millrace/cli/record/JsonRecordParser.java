@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  * timestamp               milliseconds since 1970, or "2026-01-31T12:00:00Z"
  * partition               a number
  * topic, offset           ignored, so that the output of {@code millrace consume --json} can be produced again
- * keyError, valueError    ignored, too
+ * keyError, valueError    ignored, too, as are keyWarning and valueWarning
  * valueSchemaId, ...Guid  the same for keys. They mark a decoded value, which needs a schema and is always taken as JSON
  * valueMessage            the same for keys. The Protobuf message, if it is not the first of its schema
  * </pre>
@@ -172,7 +172,7 @@ public final class JsonRecordParser implements RecordParser {
                     hasOffset |= name.equals("offset");
                     json.skipChildren();
                 }
-                case "keyError", "valueError" -> json.skipChildren();
+                case "keyError", "valueError", "keyWarning", "valueWarning" -> json.skipChildren();
                 case "keySchemaId", "keySchemaGuid", "valueSchemaId", "valueSchemaGuid" -> {
                     decoded.add(name.startsWith("key") ? RecordPart.KEY : RecordPart.VALUE);
                     json.skipChildren();

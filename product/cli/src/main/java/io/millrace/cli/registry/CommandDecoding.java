@@ -68,7 +68,7 @@ public final class CommandDecoding {
         try {
             DecodedBytes decoded = decoding.decode(part, ByteBuffer.wrap(bytes), consumed.headers());
             if (decoded.problem() != null) {
-                warn(part, consumed, decoded.problem());
+                warn(part, consumed, decoded.problem(), decoded.message());
             }
             return decoded;
         } catch (IOException e) {
@@ -95,10 +95,12 @@ public final class CommandDecoding {
         return part == RecordPart.KEY ? consumed.key() : consumed.value();
     }
 
-    private void warn(RecordPart part, ConsumerRecord<byte[], byte[]> consumed, String problem) {
+    private void warn(
+            RecordPart part, ConsumerRecord<byte[], byte[]> consumed, String problem, @Nullable String shownAs) {
         if (warned.size() < WARNINGS_MAX && warned.add(problem)) {
             warn("The " + part.label() + " at offset " + consumed.offset() + " of partition " + consumed.partition()
-                    + " is not decoded. " + RegistryFailures.sentence(problem)
+                    + (shownAs == null ? " is not decoded. " : " is shown as " + shownAs + ". ")
+                    + RegistryFailures.sentence(problem)
                     + (warned.size() < WARNINGS_MAX ? "" : " Further reasons are not shown."));
         }
     }

@@ -6,8 +6,13 @@ import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.cli.registry.RegistryOptions;
+import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
@@ -24,6 +29,18 @@ abstract class RegistryCommand extends ResultCommand {
 
     /** The subject that the user has named, or null. */
     abstract @Nullable String subject();
+
+    /** The risk of a Protobuf file with a map before a nested message. */
+    static Optional<String> warning(SchemaSource source, RegistryClient registry) {
+        if (source.type() != SchemaType.PROTOBUF || !source.text().contains("map")) {
+            return Optional.empty();
+        }
+        try {
+            return SchemaParser.parse(registry.withImports(source)).warning();
+        } catch (IOException | InvalidSchemaException e) {
+            return Optional.of("Cannot check the order of maps and nested messages: " + e.getMessage());
+        }
+    }
 
     @Override
     public Integer call() {

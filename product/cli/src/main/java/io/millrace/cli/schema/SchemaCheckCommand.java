@@ -136,6 +136,7 @@ final class SchemaCheckCommand extends RegistryCommand {
 
     private int checkSubject(RegistryClient registry, String subject, SchemaFile file) throws IOException {
         SchemaSource source = options.source(file, subject, registry);
+        warning(source, registry).ifPresent(this::warn);
         try {
             boolean isNew = (version == null || version == RegistryClient.LATEST)
                     && StoredSchemas.liveVersions(registry, subject).isEmpty();
@@ -179,6 +180,7 @@ final class SchemaCheckCommand extends RegistryCommand {
         SchemaFile file = SchemaFile.read(newPath);
         var candidate =
                 new FileCompatibility.Named(file.name(), file.parse(file.type(options.type, () -> null), imported));
+        candidate.schema().warning().ifPresent(this::warn);
         List<FileCompatibility.Named> earlier = against.stream()
                 .map(SchemaFile::read)
                 .map(old -> new FileCompatibility.Named(

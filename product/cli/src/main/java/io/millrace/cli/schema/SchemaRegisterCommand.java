@@ -3,13 +3,10 @@ package io.millrace.cli.schema;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.registry.RegistryFailures;
-import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema;
-import io.millrace.formats.schema.InvalidSchemaException;
-import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Map;
@@ -59,7 +56,11 @@ final class SchemaRegisterCommand extends RegistryCommand {
         SchemaSource source = options.source(file, subject, registry);
         try {
             Optional<VersionedSchema> existing = existing(registry, source);
-            if (existing.isPresent()) {
+            Optional<String> warning = warning(source, registry);
+            warning.ifPresent(this::warn);
+            // A look-up ignores where the maps are, but a file that has moved them needs its own id.
+            if (existing.isPresent()
+                    && warning(existing.get().source(), registry).isPresent() == warning.isPresent()) {
                 report(existing.get(), false);
                 return ExitCode.DONE;
             }
@@ -70,10 +71,7 @@ final class SchemaRegisterCommand extends RegistryCommand {
                                     CliException.failed("The schema got the id " + id + ", but subject '" + subject
                                             + "' does not list it. Check with 'millrace schema list " + subject
                                             + "'.")),
-                    true);
-            if (source.type() == SchemaType.PROTOBUF && source.text().contains("map")) {
-                warning(source, registry).ifPresent(this::warn);
-            }
+                    existing.isEmpty() || existing.get().id() != id);
             return ExitCode.DONE;
         } catch (RegistryErrorException e) {
             if (e.errorCode() == RegistryErrorException.INVALID_SCHEMA) {
@@ -86,15 +84,6 @@ final class SchemaRegisterCommand extends RegistryCommand {
                         e);
             }
             throw e;
-        }
-    }
-
-    /** The schema is registered already, so a failure here does not fail the command. */
-    private static Optional<String> warning(SchemaSource source, RegistryClient registry) {
-        try {
-            return SchemaParser.parse(registry.withImports(source)).warning();
-        } catch (IOException | InvalidSchemaException e) {
-            return Optional.of("Cannot check the order of maps and nested messages: " + e.getMessage());
         }
     }
 

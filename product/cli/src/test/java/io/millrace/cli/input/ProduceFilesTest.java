@@ -185,9 +185,16 @@ class ProduceFilesTest {
         String map = "map<string, string> labels = 1;";
         String nested = "message Paid {} message Refunded {}";
 
-        assertThat(cluster.run("schema register after " + write("o.proto", file.formatted(map, nested))))
-                .contains("Declare nested messages before maps");
-        assertThat(cluster.run("schema register before " + write("o.proto", file.formatted(nested, map))))
+        var risky = write("risky.proto", file.formatted(map, nested));
+        for (String command : List.of("check after ", "register after ", "check " + risky + " --against ")) {
+            assertThat(cluster.run("schema " + command + risky)).contains("Declare nested messages before maps");
+        }
+        cluster.run("topic create after --partitions 1");
+        cluster.run("produce after --schema after --message Refunded --file " + write("f", "{}"));
+        assertThat(cluster.run("consume after --decode --json --until-end"))
+                .contains("is shown as Order.Refunded", "\"valueWarning\":\"The record may be");
+        assertThat(cluster.run("schema register after " + write("o.proto", file.formatted(nested, map))))
+                .contains("Registered version 2")
                 .doesNotContain("Declare");
     }
 

@@ -58,7 +58,7 @@ final class TextFilter {
             return bytes;
         }
         DecodedBytes decoded = decoding.preview(part, bytes, headers, 0);
-        if (decoded.problem() != null) {
+        if (decoded.problem() != null && decoded.format().equals(DecodedBytes.BINARY)) {
             // Eight bytes without a known schema are most likely an integer.
             problem = decoded.schemaId() == null && bytes.remaining() == Long.BYTES ? problem : decoded.problem();
             return bytes;

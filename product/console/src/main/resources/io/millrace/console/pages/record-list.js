@@ -104,9 +104,9 @@ export class RecordList {
 
   /** @param {Reads['records']} answer @param {boolean} hasNew @param {boolean} live */
   #advance({ at, window, scanned, left, unavailable, warning, records }, hasNew, live) {
-    const undecoded = warning ?? records.flatMap(record => [record.value, record.key]).find(part => part?.problem)?.problem;
-    if (undecoded) {
-      show(this.#warning, warning ?? `Some records are shown as bytes: ${undecoded}`);
+    const flawed = records.flatMap(record => [record.value, record.key]).find(part => part?.problem);
+    if (warning || flawed) {
+      show(this.#warning, warning ?? `Some records are ${flawed?.format === 'binary' ? 'shown as bytes' : 'ambiguous'}: ${flawed?.problem}`);
       this.#warning.hidden = false;
     }
     Object.assign(this.#query, { at }, window && { window });

@@ -12,7 +12,7 @@ const GUESSES = ['Protobuf', 'MessagePack'];
 
 /** The tag leaves out the schema id, which can be a long GUID. @param {Payload} data */
 const formatTag = ({ format, problem }) =>
-  h('span', { class: problem ? 'tag warning' : 'tag', title: problem ?? format }, problem ? 'not decoded' : format.split(',')[0]);
+  h('span', { class: problem ? 'tag warning' : 'tag', title: problem ?? format }, problem && format === 'binary' ? 'not decoded' : format.split(',')[0]);
 
 /** @param {Payload} data */
 const isJson = data => data.decoded != null || data.format === 'JSON';

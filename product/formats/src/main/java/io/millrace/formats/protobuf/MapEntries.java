@@ -4,6 +4,7 @@ import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -17,7 +18,39 @@ enum MapEntries {
     /** The maps follow the blocks. Both counts leave the entries out. */
     LAST,
     /** The maps stand between the blocks, so the counts differ. Millrace stored such texts up to feature level 8. */
-    IN_PLACE;
+    IN_PLACE,
+
+    /** The same with {@link #UNCOUNTED_MARK}: the indexes leave the entries out, and the text still shows where protoc puts them. */
+    UNCOUNTED;
+
+    static final String UNCOUNTED_MARK = "// Map entries take no index.\n";
+
+    /**
+     * The messages that indexes can mean. Where a map precedes a nested message, the producer may have counted any number of the entries,
+     * because the Java client moves the maps when it prints a file.
+     */
+    static List<Descriptor> candidates(FileDescriptor file, List<Integer> indexes) {
+        List<Descriptor> found = between(file.getMessageTypes(), indexes.getFirst(), indexes.getFirst());
+        for (int index : indexes.subList(1, indexes.size())) {
+            found = found.stream()
+                    .flatMap(parent -> candidates(parent, index).stream())
+                    .toList();
+        }
+        return found;
+    }
+
+    private static List<Descriptor> candidates(Descriptor parent, int index) {
+        List<Descriptor> all = parent.getNestedTypes();
+        List<Descriptor> blocks = all.stream()
+                .filter(nested -> !nested.getOptions().getMapEntry())
+                .toList();
+        int entries = blocks.isEmpty() || blocks.getLast().getIndex() < blocks.size() ? 0 : all.size() - blocks.size();
+        return between(blocks, (long) index - entries, index);
+    }
+
+    private static List<Descriptor> between(List<Descriptor> messages, long first, long last) {
+        return messages.subList(Math.clamp(first, 0, messages.size()), Math.clamp(last + 1, 0, messages.size()));
+    }
 
     static boolean shiftIndexes(FileDescriptor file) {
         return Names.messages(file).stream().anyMatch(MapEntries::shiftIndexes);

@@ -9,6 +9,7 @@ import io.millrace.formats.protobuf.SourcePrinter.Style;
 import io.millrace.formats.schema.FieldKind;
 import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.MessageChoice;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -24,25 +25,33 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One Protobuf file with its imports. */
 public final class ProtobufSchema implements ParsedSchema {
+    /** Bounds how often one payload is parsed. Further candidates count as fitting. */
+    private static final int CANDIDATES_CHECKED_MAX = 16;
+
     private final Origin origin;
     private final FileDescriptor file;
     private final MapEntries entries;
     private final Declarations declarations;
     private final String canonical;
 
-    /** @param compiled the file with the message indexes that protoc gives it */
-    private record Origin(FileLinker linker, FileDescriptor compiled, boolean isSource) {}
+    /**
+     * @param compiled the file with the message indexes that protoc gives it
+     * @param isMarked true if the text states that map entries take no index, which an imported one does not
+     */
+    private record Origin(FileLinker linker, FileDescriptor compiled, boolean isSource, boolean isMarked) {}
 
     private ProtobufSchema(Origin origin, FileDescriptor file, MapEntries entries) throws InvalidSchemaException {
         this.origin = origin;
         this.entries = entries;
         this.file = file;
         this.declarations = new Declarations(file);
-        this.canonical = SourcePrinter.print(file, declarations, Style.CANONICAL, entries);
+        this.canonical = SourcePrinter.print(printed(), declarations, Style.CANONICAL, entries) + mark();
         if (canonical.getBytes(StandardCharsets.UTF_8).length > SchemaLimits.TEXT_BYTES_MAX) {
             throw new InvalidSchemaException("With full type names, the schema has more than "
                     + SchemaLimits.TEXT_BYTES_MAX + " bytes. Move some messages to a reference");
@@ -56,7 +65,8 @@ public final class ProtobufSchema implements ParsedSchema {
         if (strict) {
             FileRules.checkNew(file);
         }
-        var origin = new Origin(linker, file, FileLinker.isSource(text.text()));
+        var origin = new Origin(
+                linker, file, FileLinker.isSource(text.text()), text.text().endsWith(MapEntries.UNCOUNTED_MARK));
         if (origin.isSource()) {
             return ofSource(origin, text.text(), strict);
         }
@@ -64,7 +74,7 @@ public final class ProtobufSchema implements ParsedSchema {
         // The registry stores text, so it must accept no descriptor whose text it could not read later.
         try {
             FileDescriptor stored = linker.link(schema.canonical);
-            return new ProtobufSchema(new Origin(linker, stored, false), stored, MapEntries.BLOCKS);
+            return new ProtobufSchema(new Origin(linker, stored, false, false), stored, MapEntries.BLOCKS);
         } catch (InvalidSchemaException e) {
             throw new InvalidSchemaException("The descriptor has no supported source text. " + e.getMessage(), e);
         }
@@ -82,7 +92,18 @@ public final class ProtobufSchema implements ParsedSchema {
                 return former;
             }
         }
-        return new ProtobufSchema(origin, origin.linker().linkWithMapsLast(source), MapEntries.BLOCKS);
+        // Entries that the text spells out as blocks keep their indexes.
+        FileDescriptor counted = origin.linker().linkWithMapsLast(source);
+        return new ProtobufSchema(
+                origin, counted, MapEntries.shiftIndexes(counted) ? MapEntries.BLOCKS : MapEntries.UNCOUNTED);
+    }
+
+    private FileDescriptor printed() {
+        return entries == MapEntries.UNCOUNTED ? origin.compiled() : file;
+    }
+
+    private String mark() {
+        return entries == MapEntries.UNCOUNTED ? MapEntries.UNCOUNTED_MARK : "";
     }
 
     @Override
@@ -97,12 +118,12 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public String normalized() {
-        return print(file, Style.NORMALIZED, entries);
+        return print(printed(), Style.NORMALIZED, entries) + mark();
     }
 
     @Override
     public String pretty() {
-        return print(file, Style.PRETTY, entries);
+        return print(printed(), Style.PRETTY, entries);
     }
 
     @Override
@@ -124,7 +145,7 @@ public final class ProtobufSchema implements ParsedSchema {
             return this;
         }
         return new ProtobufSchema(
-                origin, origin.linker().link(print(file, Style.CANONICAL, MapEntries.LAST)), MapEntries.BLOCKS);
+                origin, origin.linker().link(print(file, Style.CANONICAL, MapEntries.LAST)), MapEntries.UNCOUNTED);
     }
 
     @Override
@@ -132,6 +153,11 @@ public final class ProtobufSchema implements ParsedSchema {
         return other instanceof ProtobufSchema protobuf
                 && print(file, Style.NORMALIZED, MapEntries.LAST)
                         .equals(protobuf.print(protobuf.file, Style.NORMALIZED, MapEntries.LAST));
+    }
+
+    @Override
+    public boolean hasIndexesOf(ParsedSchema other) {
+        return recordIndexes().equals(((ProtobufSchema) other).recordIndexes());
     }
 
     @Override
@@ -153,7 +179,7 @@ public final class ProtobufSchema implements ParsedSchema {
         ProtobufSchema other = MapEntries.shiftIndexes(file)
                 ? withoutEntryIndexes()
                 : new ProtobufSchema(origin, origin.compiled(), MapEntries.BLOCKS);
-        return recordIndexes().equals(other.recordIndexes()) ? Optional.empty() : Optional.of(other);
+        return hasIndexesOf(other) ? Optional.empty() : Optional.of(other);
     }
 
     @Override
@@ -249,22 +275,50 @@ public final class ProtobufSchema implements ParsedSchema {
 
     @Override
     public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException {
-        Descriptor message = message(messageIndexes);
-        if (messageIndexes.size() > 1) {
-            requireUnambiguous(payload, messageIndexes, message);
-        }
-        return new MessageDecoder(declarations, payload.remaining()).decode(payload, message, FieldPath.ROOT);
+        return new MessageDecoder(declarations, payload.remaining())
+                .decode(payload, message(messageIndexes), FieldPath.ROOT);
     }
 
-    /** An imported text with a map before nested messages does not show whether its producers have counted the entries. */
-    private void requireUnambiguous(ByteBuffer payload, List<Integer> indexes, Descriptor message)
-            throws SchemaMismatchException {
-        Descriptor other = find(origin.compiled(), indexes);
-        if (other != null && !other.getFullName().equals(message.getFullName()) && fits(payload, other)) {
-            throw new SchemaMismatchException("The message indexes " + indexes + " mean " + other.getFullName()
-                    + " if the producer has counted map entries, and otherwise " + message.getFullName()
-                    + ". Read the record with the producer's client library");
+    @Override
+    public MessageChoice chooseMessage(ByteBuffer payload, List<Integer> writtenIndexes) {
+        if (writtenIndexes.size() < 2) {
+            return MessageChoice.of(writtenIndexes);
         }
+        List<Descriptor> candidates = Stream.concat(
+                        Stream.ofNullable(find(file, writtenIndexes)),
+                        MapEntries.candidates(origin.compiled(), writtenIndexes).stream()
+                                .map(this::inFile))
+                .distinct()
+                .toList();
+        if (candidates.size() < 2) {
+            return MessageChoice.of(candidates.isEmpty() ? writtenIndexes : indexesOf(candidates.getFirst()));
+        }
+        List<Descriptor> fitting = IntStream.range(0, candidates.size())
+                .filter(i -> i >= CANDIDATES_CHECKED_MAX || fits(payload, candidates.get(i)))
+                .mapToObj(candidates::get)
+                .toList();
+        // A payload with an unknown field fits none, but can still be decoded.
+        List<Descriptor> possible = fitting.isEmpty() ? candidates : fitting;
+        Descriptor chosen = possible.getFirst();
+        if (possible.size() == 1) {
+            return MessageChoice.of(indexesOf(chosen));
+        }
+        return new MessageChoice(
+                indexesOf(chosen),
+                "The record may be "
+                        + possible.stream()
+                                .limit(CANDIDATES_CHECKED_MAX)
+                                .map(Descriptor::getFullName)
+                                .collect(Collectors.joining(" or "))
+                        + ", because producers number messages after a map differently. Declare nested messages before maps",
+                !chosen.equals(candidates.getFirst()) || (entries == MapEntries.UNCOUNTED && !origin.isMarked()));
+    }
+
+    private Descriptor inFile(Descriptor compiled) {
+        Descriptor parent = compiled.getContainingType();
+        return parent == null
+                ? file.findMessageTypeByName(compiled.getName())
+                : inFile(parent).findNestedTypeByName(compiled.getName());
     }
 
     private boolean fits(ByteBuffer payload, Descriptor message) {

@@ -1,5 +1,6 @@
 package io.millrace.formats.registry;
 
+import io.millrace.formats.schema.MessageChoice;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -45,7 +46,11 @@ public final class FramedBytes {
     private final ByteBuffer rest;
 
     /** @param bytes the encoded record, without id and message indexes */
-    public record Payload(List<Integer> messageIndexes, ByteBuffer bytes) {}
+    public record Payload(List<Integer> messageIndexes, ByteBuffer bytes) {
+        public MessageChoice message(ParsedSchema schema) {
+            return schema.chooseMessage(bytes, messageIndexes);
+        }
+    }
 
     private FramedBytes(SchemaId id, @Nullable ByteBuffer headerRest, ByteBuffer rest) {
         this.id = id;

@@ -55,6 +55,16 @@ public interface ParsedSchema {
         return type() == other.type() && normalized().equals(other.normalized());
     }
 
+    /** Tests if an equivalent schema has the same indexes for the messages that no field uses. */
+    default boolean hasIndexesOf(ParsedSchema other) {
+        return true;
+    }
+
+    /** Finds the message of a record. The payload decides where producers differ in how they count the entries of Protobuf maps. */
+    default MessageChoice chooseMessage(ByteBuffer payload, List<Integer> writtenIndexes) {
+        return MessageChoice.of(writtenIndexes);
+    }
+
     /** A message of this Protobuf file whose indexes do not select it in an equivalent file that has its maps last. */
     default Optional<String> messageMisreadBy(ParsedSchema reader) {
         return Optional.empty();

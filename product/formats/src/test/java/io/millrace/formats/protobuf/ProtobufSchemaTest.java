@@ -40,9 +40,12 @@ class ProtobufSchemaTest {
         assertThat(source.isEquivalentTo(compiled)).isTrue();
         assertThat(source.canonical()).isEqualTo(withoutEntries.canonical());
         assertThat(source.normalized()).isEqualTo(withoutEntries.normalized());
-        for (String text : List.of(source.canonical(), source.pretty(), source.serialized())) {
+        for (String text : List.of(source.canonical(), source.pretty())) {
             assertThat(withCommon(text).canonical()).isEqualTo(source.canonical());
         }
+        ParsedSchema served = withCommon(source.serialized());
+        assertThat(served.isEquivalentTo(source)).isTrue();
+        assertThat(served.hasIndexesOf(source)).isTrue();
         assertThat(withCommon(source.normalized()).normalized()).isEqualTo(source.normalized());
     }
 

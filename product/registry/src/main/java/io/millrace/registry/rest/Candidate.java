@@ -81,44 +81,56 @@ final class Candidate {
                 : Optional.empty();
     }
 
-    /** Parses the eligible versions, because no stored fingerprint covers these differences. */
+    /**
+     * Parses the eligible versions, because no stored fingerprint covers these differences. Prefers an id with the client's message indexes.
+     *
+     * @throws RegistryException if every equivalent version would give records another type, with no sign of it
+     */
     private Optional<SubjectVersion> findEquivalent(boolean deleted, Predicate<SchemaContent> eligible) {
         var deadline = new ComparisonDeadline();
         Subject versions = state.subject(subject);
+        SubjectVersion withOtherIndexes = null;
+        String refusal = null;
         for (SubjectVersion version : versions.newestFirst(deleted)
                 .sorted(Comparator.comparing(SubjectVersion::deleted))
+                .flatMap(each -> Companions.withEachId(state, each))
                 .toList()) {
             StoredSchema stored = state.schemaOf(version);
             SchemaContent content = stored.content();
-            if (content.type() == submitted.type() && eligible.test(content) && submitted.accepts(content)) {
-                deadline.check(versions, "send the schema in its registered form");
-                if (isEquivalent(version, stored)) {
-                    return Optional.of(version);
-                }
+            if (content.type() != submitted.type() || !eligible.test(content) || !submitted.accepts(content)) {
+                continue;
             }
-        }
-        return Optional.empty();
-    }
-
-    /** @throws RegistryException if it is equivalent, but its id would give records another type */
-    private boolean isEquivalent(SubjectVersion version, StoredSchema stored) {
-        try {
-            ParsedSchema reader = parsers.parse(state, stored);
-            if (!parsed().isEquivalentTo(reader)) {
-                return false;
+            deadline.check(versions, "send the schema in its registered form");
+            ParsedSchema reader = parseIfEquivalent(stored);
+            if (reader == null) {
+                continue;
+            }
+            if (parsed().hasIndexesOf(reader)) {
+                return Optional.of(version);
             }
             Optional<String> misread = parsed().messageMisreadBy(reader);
             if (misread.isPresent()) {
-                throw new RegistryException(
-                        ErrorCode.SCHEMA_NOT_FOUND,
-                        "Schema not found: " + version.label()
-                                + " has its maps in other places, so consumers would misread " + misread.get()
-                                + ". Let this client register the schema once (auto.register.schemas=true),"
-                                + " or declare nested messages before maps in its .proto file.");
+                refusal =
+                        version.label() + " has its maps in other places, so consumers would misread " + misread.get();
+            } else if (withOtherIndexes == null) {
+                withOtherIndexes = version;
             }
-            return true;
+        }
+        if (withOtherIndexes == null && refusal != null) {
+            throw new RegistryException(
+                    ErrorCode.SCHEMA_NOT_FOUND,
+                    "Schema not found: " + refusal
+                            + ". Register this client's .proto file, or declare nested messages before maps in it.");
+        }
+        return Optional.ofNullable(withOtherIndexes);
+    }
+
+    private @Nullable ParsedSchema parseIfEquivalent(StoredSchema stored) {
+        try {
+            ParsedSchema reader = parsers.parse(state, stored);
+            return parsed().isEquivalentTo(reader) ? reader : null;
         } catch (InvalidSchemaException unparsableImport) {
-            return false; // the submitted schema can be parsed, so it is another one
+            return null; // the submitted schema can be parsed, so it is another one
         }
     }
 

@@ -26,17 +26,29 @@ public final class Companions {
     public static Stream<SubjectVersion> ownersOf(RegistryState state, String subject, int id) {
         return state.versionsWithIdIn(subject + SUFFIX, id)
                 .flatMap(companion -> sameNumber(state, subject, companion))
-                .map(owner -> new SubjectVersion(subject, owner.version(), id, owner.deleted(), owner.timestampMs()));
+                .map(owner -> withId(owner, id));
     }
 
-    /** Records of a version can have the id of its companion, so the companion is deleted only with it. */
-    static void requireNoOwner(RegistryState state, SubjectVersion version) {
+    /** The version, and then the same with the id of its companion, if there is one. */
+    public static Stream<SubjectVersion> withEachId(RegistryState state, SubjectVersion version) {
+        return Stream.concat(
+                Stream.of(version),
+                sameNumber(state, version.subject() + SUFFIX, version)
+                        .map(companion -> withId(version, companion.id())));
+    }
+
+    private static SubjectVersion withId(SubjectVersion version, int id) {
+        return new SubjectVersion(version.subject(), version.version(), id, version.deleted(), version.timestampMs());
+    }
+
+    /** Records of a version can have the id of its companion, so that id stays while the version is in use. */
+    static void requireNoLiveOwner(RegistryState state, SubjectVersion version) {
         String owner = owner(version.subject());
         if (!owner.equals(version.subject())
-                && sameNumber(state, owner, version).findAny().isPresent()) {
+                && sameNumber(state, owner, version).anyMatch(each -> !each.deleted())) {
             throw new RegistryException(
                     ErrorCode.REFERENCE_EXISTS,
-                    "Cannot delete " + version.label() + " alone: records of subject '" + owner
+                    "Cannot delete " + version.label() + " permanently: records of subject '" + owner
                             + "' can have its id. Delete the version there, which deletes both.");
         }
     }

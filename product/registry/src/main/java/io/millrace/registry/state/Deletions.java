@@ -22,6 +22,9 @@ public final class Deletions {
     /** @return the numbers of the deleted versions */
     public static List<Integer> deleteSubject(Changes changes, String name, boolean permanent) {
         Subject subject = changes.state().subject(name);
+        if (!Companions.owner(name).equals(name) && !subject.exists(permanent)) {
+            return List.of(); // a client that deletes each listed subject has deleted this one with its owner
+        }
         if (!subject.exists(true)) {
             throw RegistryException.subjectNotFound(name);
         }
@@ -65,7 +68,9 @@ public final class Deletions {
     private static void delete(Changes changes, String name, List<SubjectVersion> named, boolean permanent) {
         RegistryState before = changes.state();
         before.settings().requireWritable(Companions.owner(name));
-        named.forEach(version -> Companions.requireNoOwner(before, version));
+        if (permanent) {
+            named.forEach(version -> Companions.requireNoLiveOwner(before, version));
+        }
         List<SubjectVersion> versions = named.stream()
                 .flatMap(version -> Companions.with(before, version))
                 .toList();

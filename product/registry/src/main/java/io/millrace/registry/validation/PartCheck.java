@@ -119,7 +119,8 @@ final class PartCheck {
             return unusable(schema, framed.id());
         }
         FramedBytes.Payload payload = framed.payload(usable.parsed());
-        usable.parsed().validate(payload.bytes(), payload.messageIndexes());
+        usable.parsed()
+                .validate(payload.bytes(), payload.message(usable.parsed()).indexes());
         return null;
     }
 
@@ -131,7 +132,8 @@ final class PartCheck {
         }
         ParsedSchema parsed = usable.parsed();
         FramedBytes.Payload payload = framed.payload(parsed);
-        String recordName = parsed.recordName(payload.messageIndexes()).orElse(null);
+        List<Integer> indexes = payload.message(parsed).indexes();
+        String recordName = parsed.recordName(indexes).orElse(null);
         if (recordName == null) {
             return part.label() + ": the subject name strategy needs a record name, but schema " + framed.id() + " has "
                     + (parsed.type() == SchemaType.PROTOBUF ? "no message at " + payload.messageIndexes() : "none");
@@ -142,7 +144,7 @@ final class PartCheck {
             return notIn(name, subject, framed.id());
         }
         if (checksPayload) {
-            parsed.validate(payload.bytes(), payload.messageIndexes());
+            parsed.validate(payload.bytes(), indexes);
         } else if (header != null || parsed.type() != SchemaType.PROTOBUF) { // message indexes follow a prefix
             remember(framed.id(), header);
         }

@@ -4,7 +4,6 @@ import static io.millrace.registry.rest.RandomProtoFile.blockIndexes;
 import static io.millrace.registry.rest.RandomProtoFile.descriptorIndexes;
 import static io.millrace.registry.rest.Rest.quoted;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.schema.ParsedSchema;
@@ -96,7 +95,7 @@ class ClientFormsTest {
                         .isEqualTo(form.indexes());
                 assertIndexes(id, form.indexes());
                 assertThat(post(subject, form)).isEqualTo(id);
-                rest.register(subject, served(id + "?format=serialized"), PROTOBUF)
+                rest.post("/subjects/" + subject, served(id + "?format=serialized"), PROTOBUF)
                         .has("{'id':" + id + "}");
             }
         }
@@ -108,7 +107,8 @@ class ClientFormsTest {
             String subject = "s" + i;
             var file = new RandomProtoFile(random, subject);
             List<Form> forms = forms(file);
-            post(subject + "/versions", forms.getFirst());
+            int original = post("original" + i + "/versions", forms.getFirst());
+            post(subject + "/versions", i % 2 == 0 ? forms.getFirst() : new Form(served("" + original), "", Map.of()));
 
             for (Form form : forms) {
                 Rest.Reply reply = rest.post("/subjects/" + subject + form.query(), form.text(), PROTOBUF);
@@ -163,9 +163,8 @@ class ClientFormsTest {
         assertIndexes(1, Map.of("Order", List.of(0), "Paid", List.of(0, 1), "Refunded", List.of(0, 2)));
         assertIndexes(2, blocks);
         ParsedSchema imported = parse(served("2"));
-        assertThat(imported.decode(ByteBuffer.allocate(0), List.of(0, 0))).isEqualTo(Map.of());
-        assertThatThrownBy(() -> imported.decode(ByteBuffer.allocate(0), List.of(0, 1)))
-                .hasMessageContainingAll("Order.Paid", "Order.Refunded");
+        assertThat(imported.chooseMessage(ByteBuffer.allocate(0), List.of(0, 1)).isArbitrary())
+                .isTrue();
         assertIndexes(rest.register("new", released, PROTOBUF).id(), blocks);
     }
 
@@ -202,25 +201,47 @@ class ClientFormsTest {
     }
 
     @Test
-    void refusesToDeleteACompanionAlone() {
-        rest.register("s", EVENTS, PROTOBUF).json();
-
-        rest.delete("/subjects/s~map-entries").fails(42206, "subject 's'");
-        rest.delete("/subjects/s").is("[1]");
-        rest.delete("/subjects/s~map-entries/versions/1?permanent=true").fails(42206);
-        rest.get("/schemas/ids/2").has("{'id':2}");
+    void deletesEveryListedSubjectInEitherOrder() {
+        List<String> listed = List.of("s", "s~map-entries");
+        for (List<String> order : List.of(listed, listed.reversed())) {
+            rest.register("s", EVENTS, PROTOBUF).json();
+            rest.get("/subjects").is("['s','s~map-entries']");
+            order.forEach(subject -> rest.delete("/subjects/" + subject).json());
+            rest.get("/subjects").is("[]");
+            order.forEach(subject ->
+                    rest.delete("/subjects/" + subject + "?permanent=true").json());
+            rest.get("/subjects?deleted=true").is("[]");
+        }
     }
 
     @Test
-    void generatedCodeGetsNoIdOfACopyThatWouldMisreadItsRecords() throws Exception {
-        String source = EVENTS.replace("message Paid", "message Refunded {} message Paid");
-        rest.register("copy", served("" + rest.register("s", source, PROTOBUF).id()), PROTOBUF)
-                .json();
+    void keepsTheIdOfACompanionWhileItsVersionIsInUse() throws Exception {
+        rest.register("s", EVENTS, PROTOBUF).json();
 
-        rest.post("/subjects/copy", compiled(source), PROTOBUF).fails(40403, "maps in other places");
-        rest.register("copy", compiled(source), PROTOBUF).has("{'id':2}");
-        rest.post("/subjects/copy", compiled(source), PROTOBUF).has("{'id':2}");
-        rest.post("/subjects/copy", source, PROTOBUF).has("{'id':1}");
+        rest.delete("/subjects/s~map-entries").is("[1]");
+        rest.delete("/subjects/s~map-entries?permanent=true").fails(42206, "subject 's'");
+        rest.post("/subjects/s", compiled(EVENTS), PROTOBUF).has("{'id':2}");
+    }
+
+    @Test
+    void findsAFileWhoseMapsTheJavaClientHasMoved() throws Exception {
+        String source = EVENTS.replace("map<", "message Opened {} map<");
+        String printed = EVENTS.replace("message Paid", "message Opened {} message Paid");
+        rest.register("compiled", compiled(source), PROTOBUF).json();
+        rest.register("printed", printed, PROTOBUF).json();
+
+        assertIndexes(rest.post("/subjects/compiled", printed, PROTOBUF).id(), blockIndexes(source));
+        rest.post("/subjects/printed", compiled(source), PROTOBUF).has("{'version':1}");
+    }
+
+    @Test
+    void generatedCodeGetsNoIdOfAnotherFileThatWouldMisreadItsRecords() throws Exception {
+        String source = EVENTS.replace("message Paid", "message Refunded {} message Paid");
+        rest.register("s", parse(source).serialized(), PROTOBUF).json();
+
+        rest.post("/subjects/s", compiled(source), PROTOBUF).fails(40403, "maps in other places");
+        rest.register("s", source, PROTOBUF).has("{'id':2}");
+        rest.post("/subjects/s", compiled(source), PROTOBUF).has("{'id':3,'version':2}");
     }
 
     @Test

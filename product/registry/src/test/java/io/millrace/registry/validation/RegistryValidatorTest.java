@@ -196,6 +196,20 @@ class RegistryValidatorTest extends ValidatingBrokerFixture {
     }
 
     @Test
+    void acceptsAMessageAfterAMapWithEitherIndex() throws IOException {
+        broker.configure("orders", Map.of("value.depth", "PAYLOAD"));
+        int id = register(
+                "orders-value",
+                SchemaType.PROTOBUF,
+                "message M { map<int32, bool> m = 1; message A { optional int32 a = 1; } message B {} }");
+        byte[] a = {8, 1};
+
+        assertThat(error(value(framed(id, a, 0, 0)), value(framed(id, a, 0, 1))))
+                .isEqualTo(Errors.NONE);
+        assertThat(rejection(value(framed(id, a, 0, 2)))).contains("M.B");
+    }
+
+    @Test
     void checksPlainJsonAgainstTheLatestSchema() throws IOException {
         broker.configure("orders", Map.of("value.depth", "PAYLOAD"));
         assertThat(rejection(text("{}"))).contains("subject orders-value has no schema");

@@ -82,7 +82,7 @@ class RegistryBrokerTest {
                     .startsWith("200 {'id':2");
             assertThat(calls.with("User-Agent", "axios/1.7.3").send("POST", "/subjects/s", body))
                     .contains("'id':2");
-            assertThat(calls.get("/schemas/ids/2")).containsSubsequence("message Paid", "map<");
+            assertThat(calls.get("/schemas/ids/2")).contains("map<").doesNotContain("map_entry");
         }
     }
 

@@ -213,7 +213,8 @@ class LayersTest {
     void onlyToolsUseKafkaClients() {
         noClasses()
                 .that()
-                .resideOutsideOfPackages(packages("cli"), packages("migration"), packages("server.embedded"))
+                .resideOutsideOfPackages(
+                        packages("cli"), packages("migration"), packages("sql"), packages("server.embedded"))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("org.apache.kafka.clients..")
                         .and(not(name("org.apache.kafka.clients.admin.AlterConfigOp$OpType")))

@@ -18,6 +18,7 @@ import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.ProduceCommand;
 import io.millrace.cli.record.ReplayCommand;
 import io.millrace.cli.schema.SchemaCommand;
+import io.millrace.cli.sql.SqlCommand;
 import io.millrace.cli.topic.TopicCommand;
 import io.millrace.cli.transaction.TransactionCommand;
 import io.millrace.cli.user.UserCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Option;
             ProduceCommand.class,
             ConsumeCommand.class,
             ReplayCommand.class,
+            SqlCommand.class,
             TopicCommand.class,
             GroupCommand.class,
             SchemaCommand.class,

@@ -241,7 +241,7 @@ public final class ConsumeCommand extends CliCommand {
         return shown.decodesNothing() ? chosen : new DecodedTextFormatter(chosen, shown);
     }
 
-    static Map<String, Object> consumerConfig(ClientOptions client, @Nullable String group) {
+    public static Map<String, Object> consumerConfig(ClientOptions client, @Nullable String group) {
         Map<String, Object> config = client.connect();
         config.put(ConsumerConfig.KEY_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
         config.put(ConsumerConfig.VALUE_DESERIALIZER_CLASS_CONFIG, ByteArrayDeserializer.class);
@@ -276,11 +276,7 @@ public final class ConsumeCommand extends CliCommand {
                 throw CliException.usage(
                         "--group and --partition cannot be combined: the group assigns the partitions. Use one of them.");
             }
-            if (from instanceof StartPoint.Time start
-                    && to instanceof StartPoint.Time end
-                    && end.timestampMs() < start.timestampMs()) {
-                throw CliException.usage("--to is earlier than --from. For ages, write for example --from 2h --to 1h.");
-            }
+            PointOption.requireOrder(from, to);
         }
 
         boolean untilEnd() {

@@ -1,6 +1,5 @@
 package io.millrace.cli.record;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
@@ -20,7 +19,6 @@ import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -157,29 +155,14 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         if (selection.from() instanceof StartPoint.Beginning) {
             consumer.seekToBeginning(partitions);
         } else {
-            offsets(partitions, selection.from()).forEach(consumer::seek);
+            PointOption.offsets(consumer, partitions, selection.from()).forEach(consumer::seek);
         }
-    }
-
-    private Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, StartPoint point) {
-        Map<TopicPartition, Long> starts =
-                point instanceof StartPoint.End ? Map.of() : consumer.beginningOffsets(partitions);
-        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
-        Map<TopicPartition, OffsetAndTimestamp> atTime = point instanceof StartPoint.Time(long timestampMs)
-                ? consumer.offsetsForTimes(partitions.stream().collect(Collectors.toMap(id -> id, _ -> timestampMs)))
-                : Map.of();
-        offsets.replaceAll((id, end) -> {
-            OffsetAndTimestamp found = atTime.get(id);
-            return point.offsetIn(new Range(starts.getOrDefault(id, 0L), end), found == null ? -1 : found.offset());
-        });
-        return offsets;
     }
 
     private void rememberEndOffsets(Collection<TopicPartition> partitions) {
         StartPoint to = selection.to();
         if (to != null) {
-            endOffsets.putAll(offsets(
-                    partitions, to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to));
+            endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to));
         }
     }
 

@@ -1,11 +1,20 @@
 package io.millrace.cli.record;
 
+import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.Consumer;
+import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
+import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
-/** Parses the value of {@code --from} or {@code --to}. */
+/** Parses the value of {@code --from} or {@code --to}, and finds its offsets. */
 public final class PointOption {
     private PointOption() {}
 
@@ -16,5 +25,37 @@ public final class PointOption {
         } catch (IllegalArgumentException e) {
             throw CliException.usage(option + ": " + e.getMessage() + '.', e);
         }
+    }
+
+    public static void requireOrder(StartPoint from, @Nullable StartPoint to) {
+        if (from instanceof StartPoint.Time start
+                && to instanceof StartPoint.Time end
+                && end.timestampMs() < start.timestampMs()) {
+            throw CliException.usage("--to is earlier than --from. For ages, write for example --from 2h --to 1h.");
+        }
+    }
+
+    /** The offsets after the last records that {@code --to} includes. */
+    public static Map<TopicPartition, Long> endOffsets(
+            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to) {
+        return offsets(
+                consumer,
+                partitions,
+                to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to);
+    }
+
+    public static Map<TopicPartition, Long> offsets(
+            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint point) {
+        Map<TopicPartition, Long> starts =
+                point instanceof StartPoint.End ? Map.of() : consumer.beginningOffsets(partitions);
+        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
+        Map<TopicPartition, OffsetAndTimestamp> atTime = point instanceof StartPoint.Time(long timestampMs)
+                ? consumer.offsetsForTimes(partitions.stream().collect(Collectors.toMap(id -> id, _ -> timestampMs)))
+                : Map.of();
+        offsets.replaceAll((id, end) -> {
+            OffsetAndTimestamp found = atTime.get(id);
+            return point.offsetIn(new Range(starts.getOrDefault(id, 0L), end), found == null ? -1 : found.offset());
+        });
+        return offsets;
     }
 }

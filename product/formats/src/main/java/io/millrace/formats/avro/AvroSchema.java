@@ -1,6 +1,7 @@
 package io.millrace.formats.avro;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.formats.schema.DeclaredType;
 import io.millrace.formats.schema.FieldKind;
 import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
@@ -69,6 +70,11 @@ public final class AvroSchema implements ParsedSchema {
     @Override
     public Optional<String> recordName(List<Integer> messageIndexes) {
         return AvroText.isNamed(schema) ? Optional.of(schema.getFullName()) : Optional.empty();
+    }
+
+    @Override
+    public DeclaredType declaredType(List<Integer> messageIndexes) {
+        return AvroDeclaredType.of(schema);
     }
 
     @Override

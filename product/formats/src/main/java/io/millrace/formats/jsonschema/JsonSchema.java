@@ -1,6 +1,7 @@
 package io.millrace.formats.jsonschema;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.formats.schema.DeclaredType;
 import io.millrace.formats.schema.FieldKind;
 import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
@@ -76,6 +77,14 @@ public final class JsonSchema implements ParsedSchema {
     @Override
     public Optional<String> recordName(List<Integer> messageIndexes) {
         return title;
+    }
+
+    @Override
+    public DeclaredType declaredType(List<Integer> messageIndexes) {
+        return validator == null
+                ? DeclaredType.NONE
+                : JsonDeclaredType.of(
+                        validator.schema(), List.of(validator.schema().root()));
     }
 
     @Override

@@ -6,6 +6,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Descriptors.FileDescriptor;
 import io.millrace.formats.protobuf.SourcePrinter.Style;
+import io.millrace.formats.schema.DeclaredType;
 import io.millrace.formats.schema.FieldKind;
 import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
@@ -341,6 +342,11 @@ public final class ProtobufSchema implements ParsedSchema {
         return new MessageEncoder(declarations, notation.times())
                 .message(message(messageIndexes), json, FieldPath.ROOT)
                 .toByteArray();
+    }
+
+    @Override
+    public DeclaredType declaredType(List<Integer> messageIndexes) throws SchemaMismatchException {
+        return ProtobufDeclaredType.of(message(messageIndexes));
     }
 
     @Override

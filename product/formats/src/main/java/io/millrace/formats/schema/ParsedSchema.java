@@ -90,6 +90,9 @@ public interface ParsedSchema {
         return List.of();
     }
 
+    /** The types that the result of {@link #decode} does not show. */
+    DeclaredType declaredType(List<Integer> messageIndexes) throws SchemaMismatchException;
+
     /** The top-level fields by name, in the order of the schema. Empty if it does not describe a record. */
     default Map<String, FieldKind> fieldKinds(List<Integer> messageIndexes) {
         return Map.of();

@@ -6,7 +6,7 @@ import java.util.Optional;
 public final class UnpairedSurrogates {
     private UnpairedSurrogates() {}
 
-    static boolean occurIn(CharSequence text) {
+    public static boolean occurIn(CharSequence text) {
         return find(text, 0) >= 0;
     }
 

@@ -1,0 +1,97 @@
+package io.millrace.cli.sql;
+
+import io.millrace.broker.lag.StartPoint;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.record.ConsumeCommand;
+import io.millrace.cli.record.PointOption;
+import io.millrace.sql.Engine;
+import io.millrace.sql.OffsetRanges;
+import io.millrace.sql.Query;
+import io.millrace.sql.RecordSource;
+import io.millrace.sql.TableUse;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Function;
+import org.apache.kafka.clients.consumer.ConsumerConfig;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.PartitionInfo;
+import org.apache.kafka.common.TopicPartition;
+import picocli.CommandLine.Option;
+
+/** Selects the offsets that a query reads. */
+final class RangeOptions {
+    @Option(
+            names = {"-f", "--from"},
+            paramLabel = "START",
+            description =
+                    "Where to start in each topic, as for consume: 1h, 2026-01-31, 42 or -10. Tables of latest records start at the beginning.")
+    String from = "beginning";
+
+    @Option(
+            names = "--to",
+            paramLabel = "END",
+            description = "Where to stop. It includes an offset, and excludes a time.")
+    String to = "end";
+
+    /** Fixes the offsets of all topics of the query at one moment. */
+    Function<TableUse, RecordSource> resolve(Query query, ClientOptions client, Engine engine) {
+        StartPoint start = PointOption.parse("--from", from);
+        StartPoint end = PointOption.parse("--to", to);
+        PointOption.requireOrder(start, end);
+        Map<TableUse, RecordSource> sources = new HashMap<>();
+        if (!query.tables().isEmpty()) {
+            Map<String, Object> config = consumerConfig(client);
+            try (var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
+                List<TopicPartition> all = query.topics().stream()
+                        .flatMap(topic -> partitions(consumer, topic).stream())
+                        .toList();
+                Map<TopicPartition, Long> ends = PointOption.endOffsets(consumer, all, end);
+                for (TableUse table : query.tables()) {
+                    Map<TopicPartition, Long> starts = PointOption.offsets(
+                            consumer,
+                            all.stream()
+                                    .filter(partition -> partition.topic().equals(table.topic()))
+                                    .toList(),
+                            table.latest() ? new StartPoint.Beginning() : start);
+                    sources.put(
+                            table,
+                            new OffsetRanges(
+                                    starts,
+                                    ends,
+                                    () -> new KafkaConsumer<>(config),
+                                    Duration.ofMillis(client.timeoutMs()),
+                                    engine::requireNotCancelled));
+                }
+            }
+        }
+        return table -> Objects.requireNonNull(sources.get(table));
+    }
+
+    private static List<TopicPartition> partitions(KafkaConsumer<?, ?> consumer, String topic) {
+        List<PartitionInfo> partitions = consumer.partitionsFor(topic);
+        if (partitions.isEmpty()) {
+            throw CliException.topicNotFound(topic);
+        }
+        return partitions.stream()
+                .map(info -> new TopicPartition(topic, info.partition()))
+                .toList();
+    }
+
+    private static Map<String, Object> consumerConfig(ClientOptions client) {
+        Map<String, Object> config = new HashMap<>(ConsumeCommand.consumerConfig(client, null));
+        config.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1);
+        // Closing a consumer waits for its fetch beyond the end.
+        config.putIfAbsent(ConsumerConfig.FETCH_MAX_WAIT_MS_CONFIG, 10);
+        config.putIfAbsent(ConsumerConfig.ENABLE_METRICS_PUSH_CONFIG, false);
+        // The properties file of an application must neither change the result, nor move the application's offsets.
+        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+        config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        config.remove(ConsumerConfig.GROUP_ID_CONFIG);
+        return config;
+    }
+}

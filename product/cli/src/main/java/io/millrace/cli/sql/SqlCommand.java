@@ -1,0 +1,141 @@
+package io.millrace.cli.sql;
+
+import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.registry.RegistryConnection;
+import io.millrace.cli.registry.RegistryFailures;
+import io.millrace.cli.registry.RegistryOptions;
+import io.millrace.formats.Decoding;
+import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.registry.SchemaCache;
+import io.millrace.sql.Engine;
+import io.millrace.sql.Query;
+import io.millrace.sql.QueryException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace sql}. */
+@Command(
+        name = "sql",
+        header = "Query topics with SQL.",
+        description = "Reads the committed records that exist when the query starts. The dialect is that of DuckDB.",
+        footer = """
+            A topic is a table with key, value, headers, time, partition and "offset".
+            The fields of a value are value.NAME, in JSON, Avro and Protobuf.
+              "web-logs"       a topic with a dash or dot in its name
+              latest.users     the latest record of each key, without deleted keys
+              'prices.csv'     a local CSV, JSON or Parquet file
+
+            Examples:
+              millrace sql "SELECT value.level, count(*) FROM logs GROUP BY ALL" --from 1h
+              millrace sql "SELECT key, value.* FROM latest.users" --json
+              millrace sql "SELECT * FROM orders" --output orders.parquet
+              millrace sql "DESCRIBE SELECT value.* FROM orders"
+              millrace sql --file report.sql --from 5m --watch\
+            """)
+public final class SqlCommand extends CliCommand {
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    @Parameters(paramLabel = "QUERY", arity = "0..1", description = "One SELECT statement.")
+    @Nullable
+    String text;
+
+    @Option(names = "--file", paramLabel = "FILE", description = "Read the query from this file, or with - from stdin.")
+    @Nullable
+    Path file;
+
+    @Mixin
+    RangeOptions range = new RangeOptions();
+
+    @Mixin
+    OutputOptions output = new OutputOptions();
+
+    @Option(
+            names = {"-w", "--watch"},
+            description = "Run the query again after 2 seconds, until Ctrl-C.")
+    boolean watch;
+
+    @Option(
+            names = "--skip-undecodable",
+            description = "Skip and count records that cannot be decoded, instead of failing.")
+    boolean skipUndecodable;
+
+    @Option(
+            names = "--key-decoder",
+            paramLabel = "DECODER",
+            description = "Decode keys as auto (by schema), text, json, int32, int64, uuid or hex.")
+    Decoding keyDecoder = Decoding.AUTO;
+
+    @Option(names = "--value-decoder", paramLabel = "DECODER", description = "The same for values.")
+    Decoding valueDecoder = Decoding.AUTO;
+
+    @Mixin
+    EngineOptions limits = new EngineOptions();
+
+    @Mixin
+    RegistryOptions registry = new RegistryOptions();
+
+    @Override
+    public Integer call() {
+        String statement = statement();
+        output.validate();
+        try (Engine engine = limits.open();
+                RegistryConnection connection = registry.open(client)) {
+            Query query = Query.parse(engine, statement);
+            var decoding = new RecordDecoding(new SchemaCache(connection.client()), keyDecoder, valueDecoder);
+            return new QueryRun(this, engine, query, decoding, out(), err()).run();
+        } catch (QueryException e) {
+            throw new CliException(
+                    e.kind() == QueryException.Kind.INVALID ? ExitCode.USAGE : ExitCode.FAILED,
+                    RegistryFailures.sentence(e.getMessage()),
+                    e);
+        } catch (UncheckedIOException e) {
+            throw RegistryFailures.explain(Objects.requireNonNull(e.getCause()));
+        }
+    }
+
+    /** The messages of these exceptions have only a path or a length. */
+    static String reason(IOException failure) {
+        return switch (failure) {
+            case NoSuchFileException _ -> "no such file or directory";
+            case AccessDeniedException _ -> "permission denied";
+            case CharacterCodingException _ -> "it is not UTF-8 text";
+            default -> String.valueOf(failure.getMessage());
+        };
+    }
+
+    private String statement() {
+        if (text != null && file == null) {
+            return text;
+        }
+        if (text != null || file == null) {
+            throw CliException.usage(
+                    "Give either a query or --file. Example: millrace sql \"SELECT * FROM orders LIMIT 10\"");
+        }
+        try {
+            return file.toString().equals("-")
+                    ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
+                    : Files.readString(file);
+        } catch (IOException e) {
+            throw new CliException(
+                    Files.exists(file) ? ExitCode.FAILED : ExitCode.NOT_FOUND,
+                    "Cannot read " + file + ": " + reason(e) + '.',
+                    e);
+        }
+    }
+}

@@ -1,0 +1,172 @@
+package io.millrace.sql;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import org.duckdb.DuckDBDriver;
+import org.duckdb.DuckDBFunctions;
+import org.duckdb.DuckDBTableFunction;
+import org.duckdb.DuckDBTableFunctionBuilder;
+import org.jspecify.annotations.Nullable;
+
+/** A DuckDB database in memory, which installs and loads no extensions. For one thread, except for {@link #cancel}. All failures are {@link QueryException}s. */
+public final class Engine implements AutoCloseable {
+    public static final long MEMORY_BYTES_DEFAULT = 1L << 30;
+
+    /** Each thread needs buffers that cannot be spilled. */
+    private static final long MEMORY_BYTES_PER_THREAD = 128L << 20;
+
+    private static final Pattern MISTAKE = Pattern.compile("(Parser|Binder|Catalog) Error");
+
+    private final Connection connection;
+    private final @Nullable SpillDirectory spill;
+    private final AtomicReference<@Nullable Statement> running = new AtomicReference<>();
+    private volatile boolean cancelled;
+    private int functions;
+
+    public Engine() {
+        this(MEMORY_BYTES_DEFAULT, Path.of(System.getProperty("java.io.tmpdir")));
+    }
+
+    /** @param temporaryDirectory if it is not writable, queries have to fit into memory */
+    public Engine(long memoryBytes, Path temporaryDirectory) {
+        var settings = new Properties();
+        settings.setProperty("autoinstall_known_extensions", "false");
+        settings.setProperty("autoload_known_extensions", "false");
+        settings.setProperty("allow_persistent_secrets", "false");
+        settings.setProperty("memory_limit", memoryBytes + "B");
+        int threads = Math.clamp(
+                memoryBytes / MEMORY_BYTES_PER_THREAD, 1, Runtime.getRuntime().availableProcessors());
+        settings.setProperty("threads", String.valueOf(threads));
+        settings.setProperty(DuckDBDriver.JDBC_STREAM_RESULTS, "true");
+        try {
+            connection = new DuckDBDriver().connect("jdbc:duckdb:", settings);
+            spill = Files.isWritable(temporaryDirectory) ? new SpillDirectory(temporaryDirectory) : null;
+        } catch (IOException e) {
+            throw QueryException.failed(
+                    "Cannot use " + temporaryDirectory + ": " + e.getMessage()
+                            + ". Name another directory with --temp-dir.",
+                    e);
+        } catch (SQLException | LinkageError e) {
+            throw QueryException.failed(
+                    "Cannot load DuckDB on " + System.getProperty("os.name") + ", " + System.getProperty("os.arch")
+                            + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage()
+                            + ". Use a build of Millrace for this platform.",
+                    e);
+        }
+        execute("SET temp_directory = "
+                + SqlText.literal(spill == null ? "" : spill.path().toString()));
+    }
+
+    public void execute(String sql) {
+        rows(sql, _ -> {});
+    }
+
+    /** Runs a statement, and passes on each row as it arrives, with its columns as text. */
+    public void rows(String sql, Consumer<List<@Nullable String>> action) {
+        try (Statement statement = connection.createStatement()) {
+            running.set(statement);
+            requireNotCancelled();
+            if (statement.execute(sql)) {
+                try (ResultSet result = statement.getResultSet()) {
+                    read(result, action);
+                }
+            }
+        } catch (SQLException e) {
+            requireNotCancelled();
+            throw explain(e);
+        } finally {
+            running.set(null);
+        }
+    }
+
+    private void read(ResultSet result, Consumer<List<@Nullable String>> action) throws SQLException {
+        int columns = result.getMetaData().getColumnCount();
+        while (!cancelled && result.next()) {
+            List<@Nullable String> row = new ArrayList<>(columns);
+            for (int i = 1; i <= columns; i++) {
+                row.add(result.getString(i));
+            }
+            action.accept(row);
+        }
+        requireNotCancelled();
+    }
+
+    /** The first column of a small result without nulls. */
+    public List<String> texts(String sql) {
+        List<String> texts = new ArrayList<>();
+        rows(sql, row -> texts.add(Objects.requireNonNull(row.getFirst())));
+        return texts;
+    }
+
+    /** Returns the name under which statements can call the function. */
+    String register(DuckDBTableFunction<?, ?, ?> function) {
+        String name = "millrace_records_" + functions++;
+        try (DuckDBTableFunctionBuilder builder = DuckDBFunctions.tableFunction()) {
+            builder.withName(name)
+                    .withProjectionPushdown()
+                    .withFunction(function)
+                    .register(connection);
+            return name;
+        } catch (SQLException e) {
+            throw explain(e);
+        }
+    }
+
+    /** Makes the running statement and all later ones fail. */
+    public void cancel() {
+        cancelled = true;
+        Statement statement = running.get();
+        try {
+            if (statement != null && !statement.isClosed()) {
+                statement.cancel();
+            }
+        } catch (SQLException e) {
+            throw explain(e);
+        }
+    }
+
+    public void requireNotCancelled() {
+        if (cancelled) {
+            throw new QueryException(QueryException.Kind.CANCELLED, "The query was interrupted.", null);
+        }
+    }
+
+    /** Leaves out DuckDB's excerpt of the statement, which is not the user's text, and its advice on settings that users cannot change. */
+    private QueryException explain(SQLException failure) {
+        String message = String.valueOf(failure.getMessage())
+                .replaceFirst("^.*unsuccessful or closed pending query result\\s*Error: ", "")
+                .replaceFirst("(?s)\\s*(LINE \\d+:|Candidate functions:).*", "");
+        if (message.startsWith("Out of Memory")) {
+            message = message.lines().findFirst().orElseThrow() + ". Allow more with --memory"
+                    + (spill == null ? ", or name a writable directory with --temp-dir." : ".");
+        } else if (message.contains("INSTALL ")) {
+            message = message.lines().findFirst().orElseThrow()
+                    + " (Millrace loads no extensions of DuckDB, and reads only local files.)";
+        }
+        return new QueryException(
+                MISTAKE.matcher(message).lookingAt() ? QueryException.Kind.INVALID : QueryException.Kind.FAILED,
+                message,
+                failure);
+    }
+
+    @Override
+    public void close() {
+        try (spill) {
+            connection.close();
+        } catch (SQLException | IOException e) {
+            throw QueryException.failed("Cannot remove the temporary data of the query: " + e.getMessage(), e);
+        }
+    }
+}

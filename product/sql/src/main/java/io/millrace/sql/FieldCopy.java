@@ -1,0 +1,176 @@
+package io.millrace.sql;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.millrace.formats.schema.DeclaredType;
+import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.UnpairedSurrogates;
+import java.io.IOException;
+import java.math.BigDecimal;
+import org.jspecify.annotations.Nullable;
+
+/** Copies the fields that a query uses from one JSON value, and compares them with their {@link Shape}. A null shape stands for a part that needs no type. */
+final class FieldCopy {
+    /** A DOUBLE holds all integers with so many digits. */
+    private static final int SAFE_INTEGER_DIGITS = 15;
+
+    /** A fraction with more digits was not printed from a DOUBLE. */
+    private static final int DOUBLE_DIGITS = 17;
+
+    private final JsonParser json;
+    private final @Nullable String place;
+    private final StringBuilder copy = new StringBuilder(64);
+    private boolean fits = true;
+
+    /** @param place names the record if the shape is to be widened; null to only compare */
+    FieldCopy(JsonParser json, @Nullable String place) {
+        this.json = json;
+        this.place = place;
+    }
+
+    /** Returns null if the shape has to be widened first. */
+    @Nullable
+    String copy(Shape root, DeclaredType declared) throws IOException, SchemaMismatchException {
+        json.nextToken();
+        value(root, declared, false, true);
+        if (json.nextToken() != null) {
+            throw new SchemaMismatchException("It has more than one JSON value");
+        }
+        return fits ? copy.toString() : null;
+    }
+
+    private void value(@Nullable Shape shape, DeclaredType declared, boolean inWhole, boolean isRoot)
+            throws IOException, SchemaMismatchException {
+        JsonToken token = json.currentToken();
+        boolean whole = inWhole || shape == null || shape.isUsedWhole();
+        if (shape != null
+                && shape.hasNamedFields()
+                && token != JsonToken.START_OBJECT
+                && token != JsonToken.VALUE_NULL) {
+            if (whole || isRoot) {
+                throw new SchemaMismatchException(
+                        "The query reads fields of " + shape.path() + ", which is not an object here");
+            }
+            json.skipChildren();
+            token = JsonToken.VALUE_NULL;
+        }
+        switch (token) {
+            case START_OBJECT -> object(shape, declared, whole);
+            case START_ARRAY -> list(shape, declared.element());
+            case VALUE_STRING -> {
+                String text = json.getText();
+                observe(shape, Traits.ofString(text, declared.kind()), 0, 0);
+                string(text);
+            }
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(shape, declared.kind());
+            default -> {
+                observe(shape, token.isBoolean() ? Traits.BOOLEAN : 0, 0, 0);
+                copy.append(token.asString());
+            }
+        }
+    }
+
+    private void object(@Nullable Shape shape, DeclaredType declared, boolean whole)
+            throws IOException, SchemaMismatchException {
+        boolean isMap = whole && declared.kind() == DeclaredType.Kind.MAP;
+        observe(shape, isMap ? Traits.MAP : Traits.OBJECT, 0, 0);
+        int start = copy.append('{').length();
+        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+            json.nextToken();
+            Shape field = isMap ? element(shape) : field(shape, name, whole);
+            if (field == null && !whole) {
+                json.skipChildren();
+                continue;
+            }
+            separate(start);
+            if (field == null || isMap) {
+                string(name);
+                copy.append(':');
+            } else {
+                copy.append(field.jsonLabel());
+            }
+            value(field, declared.field(name), whole, false);
+        }
+        copy.append('}');
+    }
+
+    private void list(@Nullable Shape shape, DeclaredType declared) throws IOException, SchemaMismatchException {
+        observe(shape, Traits.LIST, 0, 0);
+        int start = copy.append('[').length();
+        while (json.nextToken() != JsonToken.END_ARRAY) {
+            separate(start);
+            value(element(shape), declared, true, false);
+        }
+        copy.append(']');
+    }
+
+    private void separate(int start) {
+        if (copy.length() > start) {
+            copy.append(',');
+        }
+    }
+
+    private @Nullable Shape field(@Nullable Shape object, String name, boolean whole) {
+        if (object == null || object.isText()) {
+            return null;
+        }
+        Shape field = whole && place != null ? object.addField(name) : object.field(name);
+        fits &= field != null || !whole;
+        return field;
+    }
+
+    private @Nullable Shape element(@Nullable Shape list) {
+        if (list == null || list.isText()) {
+            return null;
+        }
+        Shape element = place == null ? list.element() : list.addElement();
+        fits &= element != null;
+        return element;
+    }
+
+    private void string(String text) throws SchemaMismatchException {
+        if (UnpairedSurrogates.occurIn(text)) {
+            throw new SchemaMismatchException("A string has half of a UTF-16 surrogate pair");
+        }
+        JsonStringEncoder.getInstance().quoteAsString(text, copy.append('"'));
+        copy.append('"');
+    }
+
+    private void number(@Nullable Shape shape, DeclaredType.Kind declared) throws IOException {
+        String text = json.getText();
+        copy.append(text.startsWith("+") ? text.substring(1) : text);
+        if (declared == DeclaredType.Kind.DOUBLE || !Character.isDigit(text.charAt(text.length() - 1))) {
+            observe(shape, Traits.NUMBER | Traits.FLOATING, 0, 0);
+            return;
+        }
+        int traits = Traits.NUMBER
+                | switch (declared) {
+                    case DECIMAL -> Traits.EXACT | Traits.FRACTION;
+                    case NUMBER -> Traits.DECLARED_NUMBER;
+                    default -> 0;
+                };
+        if (json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
+            int digits = text.length() - (text.startsWith("-") ? 1 : 0);
+            if (digits > SAFE_INTEGER_DIGITS) {
+                traits |= Traits.EXACT
+                        | (json.getNumberType() == JsonParser.NumberType.BIG_INTEGER ? Traits.BEYOND_BIGINT : 0);
+            }
+            observe(shape, traits, digits, 0);
+        } else {
+            BigDecimal number = json.getDecimalValue();
+            traits |= Traits.FRACTION | (number.precision() > DOUBLE_DIGITS ? Traits.EXACT : 0);
+            observe(shape, traits, number.precision() - number.scale(), number.scale());
+        }
+    }
+
+    private void observe(@Nullable Shape shape, int traits, int wholeDigits, int scale) {
+        if (shape != null && !shape.holds(traits | Traits.PRESENT, wholeDigits, scale)) {
+            if (place == null) {
+                fits = false;
+            } else {
+                shape.widen(traits | Traits.PRESENT, wholeDigits, scale, place);
+            }
+        }
+    }
+}

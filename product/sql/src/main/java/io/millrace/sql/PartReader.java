@@ -1,0 +1,186 @@
+package io.millrace.sql;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.formats.DecodedBytes;
+import io.millrace.formats.Decoding;
+import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.registry.RecordPart;
+import io.millrace.formats.registry.SchemaCache;
+import io.millrace.formats.registry.SchemaId;
+import io.millrace.formats.schema.DeclaredType;
+import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.NamedBranch;
+import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.formats.schema.SchemaMismatchException;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes the keys or the values of a topic into JSON with the fields that a query uses, and infers their SQL type. Safe for any thread. */
+final class PartReader {
+    private static final int DEPTH_MAX = 100;
+    private static final JsonMapper JSON = JsonMapper.builder(JsonFactory.builder()
+                    .streamReadConstraints(StreamReadConstraints.builder()
+                            .maxNestingDepth(DEPTH_MAX)
+                            .build())
+                    .enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS)
+                    .disable(JsonWriteFeature.WRITE_NAN_AS_STRINGS)
+                    .disable(JsonFactory.Feature.CHARSET_DETECTION)
+                    .build())
+            .build();
+
+    private final RecordPart part;
+    private final RecordDecoding decoding;
+    private final Decoding chosen;
+    private final Shape shape;
+
+    PartReader(RecordPart part, RecordDecoding decoding, TableUse use) {
+        this.part = part;
+        this.decoding = decoding;
+        this.chosen = part == RecordPart.KEY ? decoding.key() : decoding.value();
+        this.shape = new Shape(null, part.label());
+        use.paths().stream()
+                .filter(path -> path.getFirst().equals(part.label()))
+                .forEach(path -> shape.use(path.subList(1, path.size())));
+    }
+
+    RecordPart part() {
+        return part;
+    }
+
+    synchronized String type(String unknown) {
+        return shape.type(unknown);
+    }
+
+    synchronized void warnings(Consumer<String> warnings) {
+        shape.warnings(warnings);
+    }
+
+    /**
+     * Returns null for a record without this part.
+     *
+     * @throws UncheckedIOException if the schema registry fails
+     */
+    @Nullable
+    String read(ConsumerRecord<byte[], byte[]> record) throws SchemaMismatchException {
+        byte[] bytes = part == RecordPart.KEY ? record.key() : record.value();
+        if (bytes == null) {
+            return null;
+        }
+        try {
+            boolean isPlainJson = (chosen == Decoding.AUTO || chosen == Decoding.JSON)
+                    && startsObject(bytes)
+                    && part.idHeader(record.headers()) == null;
+            return isPlainJson ? copy(bytes, DeclaredType.NONE, record) : decode(bytes, record);
+        } catch (JsonProcessingException e) {
+            throw new SchemaMismatchException(
+                    "It is not valid JSON: "
+                            + e.getOriginalMessage().replaceFirst(" \\((start marker|for \\w+ starting) at .*", ""),
+                    e);
+        } catch (InvalidSchemaException | NumberFormatException e) {
+            throw new SchemaMismatchException(String.valueOf(e.getMessage()), e);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean startsObject(byte[] bytes) {
+        int next = 1;
+        while (next < bytes.length && Character.isWhitespace(bytes[next])) {
+            next++;
+        }
+        return next < bytes.length && bytes[0] == '{' && bytes[next] == '"';
+    }
+
+    private String decode(byte[] bytes, ConsumerRecord<byte[], byte[]> record)
+            throws IOException, SchemaMismatchException, InvalidSchemaException {
+        DecodedBytes decoded = decoding.decode(part, ByteBuffer.wrap(bytes), record.headers());
+        if (decoded.problem() != null) {
+            throw new SchemaMismatchException(decoded.problem());
+        }
+        boolean isGuess = decoded.schemaId() == null && decoded.format().equals("Protobuf");
+        if (isGuess || decoded.content() instanceof byte[]) {
+            return binary(decoded.content() instanceof byte[] content ? content : bytes, record);
+        }
+        var text = new ByteArrayOutputStream();
+        try (var json = JSON.createGenerator(text)) {
+            if (decoded.format().startsWith(DecodedBytes.JSON)) {
+                decoded.writeContent(ByteBuffer.wrap(bytes), json);
+            } else {
+                json.writePOJO(withoutBranchNames(decoded.content()));
+            }
+        }
+        return copy(text.toByteArray(), declaredType(decoded), record);
+    }
+
+    private synchronized String binary(byte[] bytes, ConsumerRecord<byte[], byte[]> record)
+            throws SchemaMismatchException {
+        if (shape.hasNamedFields()) {
+            throw new SchemaMismatchException(
+                    "The query reads its fields, but it is neither JSON nor a record with a schema id");
+        }
+        if (!shape.holds(Traits.BYTES, 0, 0)) {
+            shape.widen(Traits.BYTES, 0, 0, place(record));
+        }
+        return '"' + Base64.getEncoder().encodeToString(bytes) + '"';
+    }
+
+    private static @Nullable Object withoutBranchNames(@Nullable Object content) {
+        return switch (content) {
+            case NamedBranch branch -> withoutBranchNames(branch.isRecord() ? branch.asObject() : branch.value());
+            case Map<?, ?> map -> {
+                Map<Object, @Nullable Object> fields = new LinkedHashMap<>();
+                map.forEach((name, value) -> fields.put(name, withoutBranchNames(value)));
+                yield fields;
+            }
+            case List<?> list ->
+                list.stream().map(PartReader::withoutBranchNames).toList();
+            case null, default -> content;
+        };
+    }
+
+    private DeclaredType declaredType(DecodedBytes decoded)
+            throws IOException, InvalidSchemaException, SchemaMismatchException {
+        SchemaCache schemas = decoding.schemas();
+        SchemaId id = decoded.schemaId();
+        ParsedSchema schema = schemas == null || id == null || chosen != Decoding.AUTO
+                ? null
+                : schemas.find(id).orElse(null);
+        return schema == null ? DeclaredType.NONE : schema.declaredType(schema.messageIndexes(decoded.message()));
+    }
+
+    /** Widens the type only after the whole value has been parsed, so that a skipped record does not change it. */
+    private String copy(byte[] json, DeclaredType declared, ConsumerRecord<byte[], byte[]> record)
+            throws IOException, SchemaMismatchException {
+        try (JsonParser parser = JSON.getFactory().createParser(json)) {
+            String copy = new FieldCopy(parser, null).copy(shape, declared);
+            if (copy != null) {
+                return copy;
+            }
+        }
+        synchronized (this) {
+            try (JsonParser parser = JSON.getFactory().createParser(json)) {
+                return Objects.requireNonNull(new FieldCopy(parser, place(record)).copy(shape, declared));
+            }
+        }
+    }
+
+    static String place(ConsumerRecord<?, ?> record) {
+        return "offset " + record.offset() + " of partition " + record.partition();
+    }
+}

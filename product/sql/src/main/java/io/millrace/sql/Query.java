@@ -1,0 +1,71 @@
+package io.millrace.sql;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One SELECT statement, as DuckDB has parsed it.
+ *
+ * @param tree the statement's {@code node} in the result of {@code json_serialize_sql}
+ * @param tables each once, however often the statement names it
+ */
+public record Query(String text, JsonNode tree, List<TableUse> tables) {
+    /** @throws QueryException if the text is not exactly one SELECT statement */
+    public static Query parse(Engine engine, String text) {
+        JsonNode parsed;
+        try {
+            parsed = new JsonMapper()
+                    .readTree(engine.texts("SELECT json_serialize_sql(" + SqlText.literal(text) + ")::VARCHAR")
+                            .getFirst());
+        } catch (JsonProcessingException e) {
+            throw new QueryException(
+                    QueryException.Kind.INVALID, "The query is too complex: " + e.getOriginalMessage(), e);
+        }
+        if (parsed.path("error_type").asText().equals("parser")) {
+            throw QueryException.invalid(
+                    "Invalid query: " + parsed.path("error_message").asText() + '.' + quotingAdvice(text));
+        }
+        if (parsed.path("statements").size() != 1) {
+            throw QueryException.invalid(
+                    "The query must be exactly one SELECT, DESCRIBE or SUMMARIZE statement. --output writes its result to a file.");
+        }
+        JsonNode tree = parsed.path("statements").path(0).path("node");
+        return new Query(text, tree, TableFinder.find(text, tree));
+    }
+
+    private static String quotingAdvice(String text) {
+        Matcher name = Pattern.compile(
+                        "(?i)\\b(?:from|join)\\s+(?:latest\\.)?([\\w.]+-[\\w.-]+)|(?<![\\w.\"])(offset)\\b(?!\\s+\\d)")
+                .matcher(text);
+        return name.find()
+                ? " Write " + SqlText.identifier(Objects.requireNonNullElse(name.group(1), "offset"))
+                        + " with double quotes."
+                : "";
+    }
+
+    public List<String> topics() {
+        return tables.stream().map(TableUse::topic).distinct().toList();
+    }
+
+    /** The result as a table expression, for the FROM clause of another statement. */
+    public String relation() {
+        return "query(" + SqlText.literal(text) + ')';
+    }
+
+    /** The result consists of types, so DuckDB reads no records for it. */
+    boolean describesTypes() {
+        return tree.findValue("show_type") != null
+                || tree.findValuesAsText("function_name").contains("typeof");
+    }
+
+    /** Fields can become columns, so an unknown column may be a field of a later record. */
+    boolean expandsFields() {
+        return tree.findValuesAsText("class").contains("STAR")
+                || tree.findValuesAsText("function_name").contains("unnest");
+    }
+}

@@ -1,0 +1,115 @@
+package io.millrace.sql;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.BinaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A column of a result, with the expressions that convert it for each output format.
+ *
+ * @param type as DESCRIBE prints it
+ */
+public record ResultColumn(String name, String type) {
+    private static final Pattern FIELD = Pattern.compile("(?s)(\"(?:[^\"]|\"\")*+\"|\\w+) (?!WITH TIME ZONE$)(.+)");
+
+    /** The value for {@code to_json}, which by itself writes NaN without quotes, and times and bytes in notations of its own. */
+    public String forJson() {
+        return convert(
+                SqlText.identifier(name),
+                type,
+                (value, scalar) -> scalar.equals("DOUBLE") || scalar.equals("FLOAT")
+                        ? "CASE WHEN isfinite(%1$s) THEN to_json(%1$s) ELSE to_json(to_json(%1$s)::VARCHAR || '') END"
+                                .formatted(value)
+                        : readable(value, scalar));
+    }
+
+    /** The value as text: nested values in JSON, times in ISO 8601, and bytes in base64. */
+    public String asText() {
+        return (isNested() ? "to_json(" + forJson() + ')' : readable(SqlText.identifier(name), type)) + "::VARCHAR";
+    }
+
+    /** As {@link #asText}, with an apostrophe before text that a spreadsheet would evaluate. */
+    String asTextWithoutFormula() {
+        boolean isNumber = type.matches("U?(TINY|SMALL|BIG|HUGE)INT|U?INTEGER|BIGNUM|FLOAT|DOUBLE|DECIMAL.*");
+        return isNumber
+                ? asText()
+                : "regexp_replace(" + asText() + ", " + SqlText.literal(ResultRows.FORMULA) + ", '''\\0')";
+    }
+
+    /** DuckDB would write a sum of integers to Parquet as a DOUBLE. */
+    String forParquet() {
+        return convert(
+                SqlText.identifier(name),
+                type,
+                (value, scalar) -> scalar.endsWith("HUGEINT") ? value + "::DECIMAL(38,0)" : value);
+    }
+
+    public boolean isNested() {
+        return type.endsWith("]") || type.startsWith("STRUCT(") || type.startsWith("MAP(");
+    }
+
+    private static String readable(String value, String type) {
+        if (type.startsWith("TIMESTAMP")) {
+            return "regexp_replace(replace(%s::VARCHAR, ' ', 'T'), '[+-]\\d\\d$', '\\0:00').replace('+00:00', 'Z')"
+                    .formatted(value);
+        }
+        return type.equals("BLOB") ? "base64(" + value + ')' : value;
+    }
+
+    /** @param scalars takes the expression and the type of each scalar within the value, and returns its replacement */
+    private static String convert(String value, String type, BinaryOperator<String> scalars) {
+        String item = "item" + type.length(); // differs at each depth
+        if (type.endsWith("]")) {
+            String converted = convert(item, type.substring(0, type.lastIndexOf('[')), scalars);
+            return converted.equals(item)
+                    ? value
+                    : "list_transform(" + value + ", lambda " + item + ": " + converted + ')';
+        }
+        if (type.startsWith("MAP(")) {
+            String values = "map_values(" + value + ')';
+            String converted = convert(values, arguments(type).getLast() + "[]", scalars);
+            return converted.equals(values) ? value : "map(map_keys(" + value + "), " + converted + ')';
+        }
+        return type.startsWith("STRUCT(") ? convertFields(value, type, scalars) : scalars.apply(value, type);
+    }
+
+    private static String convertFields(String value, String type, BinaryOperator<String> scalars) {
+        List<String> changes = new ArrayList<>();
+        for (String argument : arguments(type)) {
+            Matcher field = FIELD.matcher(argument);
+            if (field.matches()) {
+                String original = '(' + value + ")." + field.group(1);
+                String converted = convert(original, field.group(2), scalars);
+                if (!converted.equals(original)) {
+                    changes.add(field.group(1) + " := " + converted);
+                }
+            }
+        }
+        return changes.isEmpty()
+                ? value
+                : "CASE WHEN " + value + " IS NOT NULL THEN struct_update(" + value + ", " + String.join(", ", changes)
+                        + ") END";
+    }
+
+    /** Splits the text within the outer parentheses at its own commas. */
+    private static List<String> arguments(String type) {
+        List<String> arguments = new ArrayList<>();
+        int start = type.indexOf('(') + 1;
+        int depth = 0;
+        int next = start;
+        while (next < type.length()) {
+            char c = type.charAt(next++);
+            if (c == '"' || c == '\'') {
+                next = Math.max(next, type.indexOf(c, next) + 1);
+            } else if (depth == 0 && (c == ',' || c == ')')) {
+                arguments.add(type.substring(start, next - 1).strip());
+                start = next;
+            } else if (c == '(' || c == ')') {
+                depth += c == '(' ? 1 : -1;
+            }
+        }
+        return arguments;
+    }
+}

@@ -1,0 +1,25 @@
+package io.millrace.sql;
+
+import java.util.List;
+import java.util.Set;
+
+/**
+ * A topic that a query reads.
+ *
+ * @param latest only the latest record of each key
+ * @param paths the used keys, values and fields of them. Each starts with a column in lower case
+ */
+public record TableUse(String topic, boolean latest, Set<List<String>> paths) {
+    /** The step of a path from a list to its elements. */
+    static final String ELEMENT = "[]";
+
+    static final String LATEST_SCHEMA = "latest";
+
+    boolean uses(String column) {
+        return paths.stream().anyMatch(path -> path.getFirst().equalsIgnoreCase(column));
+    }
+
+    String viewName() {
+        return (latest ? LATEST_SCHEMA + '.' : "") + SqlText.identifier(topic);
+    }
+}

@@ -1,0 +1,78 @@
+package io.millrace.sql;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.duckdb.DuckDBColumnType;
+import org.duckdb.DuckDBWritableVector;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A record with the JSON of its key and value, as far as the query uses them.
+ *
+ * @param skipped it cannot be decoded. It still replaces older records of its key
+ */
+record TopicRow(
+        ConsumerRecord<byte[], byte[]> record,
+        @Nullable String key,
+        @Nullable String value,
+        boolean skipped) {
+    /** The columns of {@link TopicFunction}. */
+    enum Column {
+        RECORD_OFFSET(DuckDBColumnType.BIGINT),
+        RECORD_PARTITION(DuckDBColumnType.INTEGER),
+        TIME_MS(DuckDBColumnType.BIGINT),
+        DELETED(DuckDBColumnType.BOOLEAN),
+        KEY_JSON(DuckDBColumnType.VARCHAR),
+        VALUE_JSON(DuckDBColumnType.VARCHAR),
+        HEADERS_JSON(DuckDBColumnType.VARCHAR),
+        KEY_TEXT(DuckDBColumnType.VARCHAR),
+        VALUE_TEXT(DuckDBColumnType.VARCHAR),
+        KEY_BYTES(DuckDBColumnType.VARCHAR);
+
+        final DuckDBColumnType type;
+
+        Column(DuckDBColumnType type) {
+            this.type = type;
+        }
+    }
+
+    static void write(List<TopicRow> rows, Column column, DuckDBWritableVector vector) {
+        if (column.type == DuckDBColumnType.VARCHAR) {
+            vector.setStrings(0, rows.stream().map(row -> row.text(column)).toArray(String[]::new));
+            return;
+        }
+        for (int i = 0; i < rows.size(); i++) {
+            TopicRow row = rows.get(i);
+            switch (column) {
+                case RECORD_OFFSET -> vector.setLong(i, row.record.offset());
+                case RECORD_PARTITION -> vector.setInt(i, row.record.partition());
+                case TIME_MS -> vector.setLong(i, row.record.timestamp());
+                default -> vector.setBoolean(i, row.skipped || row.record.value() == null);
+            }
+        }
+    }
+
+    private @Nullable String text(Column column) {
+        return switch (column) {
+            case KEY_JSON -> key;
+            case VALUE_JSON -> value;
+            case KEY_TEXT -> utf8(record.key());
+            case VALUE_TEXT -> utf8(record.value());
+            case KEY_BYTES -> record.key() == null ? null : new String(record.key(), StandardCharsets.ISO_8859_1);
+            default -> headers();
+        };
+    }
+
+    private String headers() {
+        ObjectNode headers = JsonNodeFactory.instance.objectNode();
+        record.headers().forEach(header -> headers.put(header.key(), utf8(header.value())));
+        return headers.isEmpty() ? "{}" : headers.toString();
+    }
+
+    private static @Nullable String utf8(byte @Nullable [] bytes) {
+        return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,193 @@
+package io.millrace.sql;
+
+import com.google.common.base.Throwables;
+import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.registry.RecordPart;
+import java.io.Serial;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The view of one topic, with the types that its records have had so far. */
+final class TopicTable {
+    /** Each further attempt of a query knows the types of so many times more records, which limits the repeated work. */
+    static final int GROWTH = 8;
+
+    private final Engine engine;
+    private final TableUse use;
+    private final RecordDecoding decoding;
+    private final boolean skipsUndecodable;
+    private final int threadsMax;
+    private final String function;
+    private final Queue<TopicScan> scans = new ConcurrentLinkedQueue<>();
+    private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
+    private volatile RecordSource source = RecordSource.of(List.of());
+    private volatile List<PartReader> readers = List.of();
+    private volatile String view = "";
+
+    /** The types cover all records of the source. */
+    private volatile boolean complete;
+
+    /** Ends an attempt whose types are too narrow. */
+    private static final class OutdatedTypesException extends RuntimeException {
+        @Serial
+        private static final long serialVersionUID = 1;
+    }
+
+    TopicTable(Engine engine, TableUse use, RecordDecoding decoding, boolean skipsUndecodable, int threadsMax) {
+        this.engine = engine;
+        this.use = use;
+        this.decoding = decoding;
+        this.skipsUndecodable = skipsUndecodable;
+        this.threadsMax = threadsMax;
+        forgetTypes();
+        function = engine.register(new TopicFunction(this));
+        if (use.latest()) {
+            engine.execute("CREATE SCHEMA IF NOT EXISTS " + TableUse.LATEST_SCHEMA);
+        }
+    }
+
+    void forgetTypes() {
+        readers = Stream.of(RecordPart.values())
+                .filter(part -> use.uses(part.label()))
+                .map(part -> new PartReader(part, decoding, use))
+                .toList();
+    }
+
+    void start(Function<TableUse, RecordSource> sources) {
+        source = sources.apply(use);
+        scans.clear();
+        failure.set(null);
+        complete = readers.isEmpty();
+    }
+
+    /** Widens the types to fit the first records. */
+    void infer(long records) {
+        if (!complete) {
+            try (TopicScan scan = scan()) {
+                complete = scan.inferUpTo(records);
+            }
+        }
+    }
+
+    boolean isComplete() {
+        return complete;
+    }
+
+    /** Gives the view the current types. */
+    void bind() {
+        String current = viewText();
+        if (!current.equals(view)) {
+            engine.execute(current);
+            view = current;
+        }
+    }
+
+    boolean isOutdated() {
+        return !viewText().equals(view);
+    }
+
+    private String viewText() {
+        // The type NULL fits every expression, but DuckDB reads no records for a condition on it.
+        String unknown = complete ? "\"NULL\"" : "VARCHAR";
+        List<String> columns = new ArrayList<>();
+        for (PartReader reader : readers) {
+            String name = reader.part().label();
+            columns.add("json_transform(" + name + "_json, to_json(" + SqlText.literal(reader.type(unknown)) + ")) AS "
+                    + name);
+        }
+        columns.add("json_transform(headers_json, '\"MAP(VARCHAR, VARCHAR)\"') AS headers");
+        columns.add("make_timestamptz(nullif(time_ms, -1) * 1000) AS time");
+        columns.add("record_partition AS partition, record_offset AS \"offset\"");
+        Stream.of("key", "value")
+                .filter(part -> use.uses(part + "Text"))
+                .forEach(part -> columns.add(part + "_text AS " + part + "Text"));
+        return "CREATE OR REPLACE VIEW " + use.viewName() + " AS SELECT " + String.join(", ", columns) + " FROM "
+                + (use.latest() ? latestRecords() : function + "()");
+    }
+
+    /** Offsets order the records of one partition. A key is in several if partitions were added. */
+    private String latestRecords() {
+        return """
+            (FROM (FROM (FROM %s() WHERE key_bytes IS NOT NULL
+                QUALIFY record_offset = max(record_offset) OVER (PARTITION BY key_bytes, record_partition))
+              QUALIFY lead(record_partition) OVER (PARTITION BY key_bytes ORDER BY time_ms, record_partition) IS NULL)
+            WHERE NOT deleted)""".formatted(function);
+    }
+
+    TopicScan scan() {
+        var scan = new TopicScan(source, readers, skipsUndecodable);
+        scans.add(scan);
+        return scan;
+    }
+
+    /** The next rows for DuckDB, which all fit the view. Empty at the end. */
+    List<TopicRow> next(TopicScan scan) {
+        while (true) {
+            List<TopicRow> rows = scan.next();
+            if (isOutdated()) {
+                scan.inferUpTo(scan.read() * GROWTH);
+                throw new OutdatedTypesException();
+            }
+            boolean skippedAny = !use.latest() && rows.removeIf(TopicRow::skipped);
+            if (!skippedAny || !rows.isEmpty()) {
+                return rows;
+            }
+        }
+    }
+
+    void failed(Throwable cause) {
+        if (!(cause instanceof OutdatedTypesException)) {
+            failure.compareAndSet(null, cause);
+        }
+    }
+
+    void rethrowFailure() {
+        Throwable cause = failure.get();
+        if (cause != null) {
+            Throwables.throwIfUnchecked(cause);
+        }
+    }
+
+    void closeScans() {
+        scans.forEach(TopicScan::close);
+    }
+
+    int threadsMax() {
+        return threadsMax;
+    }
+
+    long size() {
+        return source.size();
+    }
+
+    /** The progress of the newest pass. */
+    long read() {
+        return scans.stream()
+                .mapToLong(TopicScan::read)
+                .filter(read -> read > 0)
+                .reduce(0, (_, newer) -> newer);
+    }
+
+    /** All passes skip the same records, so only the longest counts. */
+    long skipped() {
+        return scans.stream().mapToLong(TopicScan::skipped).max().orElse(0);
+    }
+
+    void warnings(Consumer<String> warnings) {
+
+        scans.stream()
+                .filter(scan -> scan.skipped() > 0)
+                .max(Comparator.comparingLong(TopicScan::skipped))
+                .ifPresent(scan -> warnings.accept("Skipped " + scan.skipped()
+                        + (scan.skipped() == 1 ? " record. " : " records, such as this one: ") + scan.firstProblem()));
+        readers.forEach(reader -> reader.warnings(text -> warnings.accept("In topic '" + use.topic() + "', " + text)));
+    }
+}

@@ -1,0 +1,202 @@
+package io.millrace.sql;
+
+import static io.millrace.sql.TestTopics.utf8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("system")
+class TopicQueryTest {
+    private final TestTopics topics = new TestTopics();
+
+    @AfterEach
+    void close() {
+        topics.close();
+    }
+
+    private void expect(String sql, String... rows) {
+        assertThat(topics.query(sql)).as(sql).containsExactly(rows);
+    }
+
+    private void expectFailure(String sql, String... parts) {
+        assertThatThrownBy(() -> topics.query(sql))
+                .isInstanceOf(QueryException.class)
+                .hasMessageContainingAll(parts);
+    }
+
+    private void expectWarning(String... parts) {
+        assertThat(String.join("\n", topics.warnings)).contains(parts);
+    }
+
+    private void fill(int records) {
+        IntStream.range(0, records).forEach(_ -> topics.values("t", "{'n':1}"));
+    }
+
+    @Test
+    void comparesAndAddsIntegersAndFractionsAsNumbers() {
+        topics.values("t", "{'a':1}", "{'a':100.25}", "{'a':20}", "{'a':1.0}", "{'a':null}", "{}", null);
+        expect("SELECT value.a FROM t WHERE value.a > 100", "100.25");
+        expect("SELECT sum(value.a), count(DISTINCT value.a), count(value), count(*) FROM t; -- all", "122.25,3,6,7");
+        expect("SELECT count(*) FROM t", "7");
+        assertThat(topics.warnings).isEmpty();
+    }
+
+    @Test
+    void keepsAllDigitsOfLargeNumbers() {
+        topics.values(
+                "t",
+                "{'a':123456789012345678901234,'b':9007199254740993,'c':9007199254740993}",
+                "{'a':1,'b':0.5,'c':1e300}");
+        expect(
+                "SELECT sum(value.a), sum(value.b), count(value.c) FROM t",
+                "123456789012345678901235,9007199254740993.5,2");
+        expectWarning("value.c is rounded");
+    }
+
+    @Test
+    void findsFieldsAndTypesThatFirstAppearInTheLastRecord() {
+        fill(5_000);
+        topics.values("t", "{'n':0.5,'late':7,'items':[{'sku':'x'}]}");
+        expect("SELECT sum(value.n) FROM t", "5000.5");
+        expect("SELECT \"offset\" FROM t WHERE value.late > 5", "5000");
+        expect("SELECT \"offset\" FROM t WHERE value.items[1].sku = 'x' LIMIT 1", "5000");
+        expect("SELECT max(late) FROM (SELECT value.* FROM t)", "7");
+        expect("SELECT item.sku FROM t, unnest(value.items) AS u(item)", "x");
+        expect("SELECT value FROM t ORDER BY \"offset\" DESC LIMIT 1", "{n:0.5,late:7,items:[{sku:x}]}");
+        assertThat(topics.query("DESCRIBE SELECT value.* FROM t")).hasSize(3);
+    }
+
+    @Test
+    void readsOnlyTheStartForALimitAndKeepsTheOrderOfLargeTopics() {
+        fill(200_000);
+        assertThat(topics.query("SELECT * FROM t LIMIT 10")).hasSize(10);
+        assertThat(topics.recordsRead).isLessThan(10_000);
+        assertThat(topics.query("SELECT \"offset\" FROM t WHERE \"offset\" % 500 = 0").stream()
+                        .map(Long::valueOf)
+                        .toList())
+                .hasSize(400)
+                .isSorted();
+        topics.values("t", "{'n':0.5}");
+        expect("SELECT sum(value.n) FROM t", "200000.5");
+    }
+
+    @Test
+    void treatsAbsentFieldsAsNull() {
+        expect("SELECT sum(value.a.b), max(sha256(value.c)) FROM empty WHERE value.d > 1", ",");
+        topics.values("t", "{'a':1}");
+        expect("SELECT count(*) FROM t WHERE value.typo > 1", "0");
+        expectWarning("value.typo is NULL");
+    }
+
+    @Test
+    void warnsOfNumbersMixedWithText() {
+        topics.values("t", "{'a':9}", "{'a':'10'}", "{'a':{'b':1}}");
+        expectFailure("SELECT 1 FROM t WHERE value.a > 9", "cast");
+        expect("SELECT value.a FROM t", "9", "10", "{b:1}");
+        expectWarning("value.a is compared and sorted as text", "offset 1 of partition 0");
+        expect("SELECT sum(value.a.b) FROM t", "1");
+    }
+
+    @Test
+    void tellsNamesApartThatDifferInCaseOrNeedQuotes() {
+        topics.values("t", "{'id':1,'ID':2,'':3,'a\\'), \\u0027b':4.5}");
+        expect("SELECT value.ID FROM t", "2");
+        expect("SELECT value.* FROM t", "1,2,3,4.5");
+        expect("SELECT value FROM t", "{id:1,ID_1:2,_1:3,a\\), 'b:4.5}");
+        expect("SELECT value['a\"), ''b'], valueText->>'ID' FROM t", "4.5,2");
+        expectFailure("SELECT value.id, value.ID FROM t", "two spellings");
+    }
+
+    @Test
+    void readsObjectsWithTooManyNamesAsText() {
+        IntStream.range(0, 2_100).forEach(i -> topics.values("t", "{'n':1,'ids':{'u" + i + "':1}}"));
+        expect("SELECT value.* FROM t OFFSET 2099", "1,{u2099:1}");
+        expectWarning("value.ids is JSON text");
+    }
+
+    @Test
+    void namesOrCountsUndecodableRecords() {
+        fill(3_000);
+        topics.values("t", "{'n':'cut',", "plain text", "{'n':'\\ud800'}", "{'n':1} {'n':1}", "{'n':2}");
+        expectFailure("SELECT sum(value.n) FROM t", "offset 3000 of partition 0 of topic 't'", "--skip-undecodable");
+        topics.skipsUndecodable = true;
+        expect("SELECT sum(a.value.n), count(*) FROM t a JOIN t b USING (\"offset\")", "3002,3001");
+        expectWarning("Skipped 4 records");
+    }
+
+    @Test
+    void findsAllUsedFields() {
+        topics.values("t", "{'a':1,'s':'x'}", "{'a':1,'s':'y'}");
+        topics.values("lines", "x");
+        expect("SELECT value.s.upper(), value.s[1] FROM t LIMIT 1", "X,x");
+        expect("SELECT count(DISTINCT value), max(value.a) FROM t", "2,1");
+        expect("SELECT to_json(t)->>'$.value.s', value.a FROM t LIMIT 1", "x,1");
+        expect("SELECT sum(x.value.a) FROM t x JOIN t y USING (value)", "2");
+        expect("SELECT value.s FROM t WHERE value.s IN (SELECT value FROM lines)", "x");
+        expect("SELECT (SELECT count(*) FROM lines l WHERE l.value = t.value.s) n FROM t ORDER BY n", "0", "1");
+        expect("SELECT value.s FROM t EXCEPT SELECT value FROM lines", "y");
+        expect("WITH t AS (FROM t WHERE value.s = 'y') SELECT value.s, value.absent FROM t", "y,");
+    }
+
+    @Test
+    void tellsTopicsFromCommonTablesAndFiles() {
+        assertThat(Query.parse(topics.engine, """
+                WITH RECURSIVE a AS (FROM b), r AS (SELECT 'é' UNION FROM r)
+                FROM A, r, "x.csv", 'y.csv', 'web-logs', latest."c.d", (WITH e AS (SELECT 1) FROM e), e""").topics()).containsExactly("b", "x.csv", "web-logs", "c.d", "e");
+        topics.values("a.b-c", "x");
+        expect("SELECT value FROM \"a.b-c\"", "x");
+        expectFailure("FROM a.b", "\"a.b\"");
+        expectFailure("FROM web-logs", "\"web-logs\"");
+        expectFailure("SELECT offset FROM t", "\"offset\"");
+        expectFailure("FROM t, \"T\" u", "ignores the case");
+        expectFailure("SELECT 1; SELECT 2", "exactly one");
+        expectFailure("CREATE TABLE x (a INT)", "exactly one");
+    }
+
+    @Test
+    void keepsTheLatestRecordOfEachKey() {
+        topics.add("t", 0, 9, "a", utf8("{'n':1}"));
+        topics.add("t", 0, 1, "a", utf8("{'n':2}"));
+        topics.add("t", 0, 1, "deleted", utf8("{'n':1}"));
+        topics.add("t", 0, 1, "deleted", null);
+        topics.add("t", 0, 5, "moved", utf8("{'n':3}"));
+        topics.add("t", 1, 4, "moved", utf8("{'n':1}"));
+        topics.values("t", "{'n':1}");
+        expect("SELECT key, value.n FROM latest.t ORDER BY key", "a,2", "moved,3");
+        expect("SELECT count(*) FROM latest.t WHERE value.n = 1", "0");
+        topics.add("t", 0, 1, "a", utf8("{'n"));
+        topics.skipsUndecodable = true;
+        expect("SELECT value.n FROM latest.t", "3");
+    }
+
+    @Test
+    void givesHeadersBytesAndTimesWithTheirOffset() {
+        topics.add("t", 3, 1_500, "k", new byte[] {-1, -2})
+                .headers()
+                .add("h", utf8("old"))
+                .add("h", utf8("😀"));
+        expect("FROM t", "k,//4=,{h:😀},1970-01-01T00:00:01.5Z,3,0");
+        topics.engine.execute("SET TimeZone = 'Europe/Berlin'");
+        expect("SELECT time, headers.h, headers['none'] FROM t", "1970-01-01T01:00:01.5+01:00,😀,");
+    }
+
+    @Test
+    void runsAgainOnEachBatch() {
+        Query query = Query.parse(topics.engine, "SELECT value.n FROM t WHERE value.n > 1");
+        var run = new TopicQuery(topics.engine, query, topics.decoding, false);
+        List<String> rows = new ArrayList<>();
+        for (String value : List.of("{}", "{'n':2}", "{'n':1.25}")) {
+            var batch = List.of(topics.add("t", 0, 0, null, utf8(value)));
+            run.runOnce(
+                    _ -> RecordSource.of(batch),
+                    () -> ResultRows.of(topics.engine, query.relation()).json(rows::add));
+        }
+        assertThat(rows).containsExactly("{\"n\":2}", "{\"n\":1.25}");
+    }
+}

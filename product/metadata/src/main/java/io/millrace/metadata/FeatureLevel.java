@@ -46,6 +46,9 @@ public final class FeatureLevel {
     /** The controller executes the plans of drains and rebalances. A changed reassignment remembers its original replicas. */
     public static final int REQUESTED_MOVES = DISK_FAULTS;
 
+    /** Share groups with back-off, delay and key order, and the redrive of dead letters. */
+    public static final int QUEUES = DISK_FAULTS;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.

@@ -3,7 +3,7 @@ package io.millrace.broker.share;
 import io.millrace.coordinator.WakeTimer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs a task in the blocking pool when the first lock of a share-partition expires. Guarded by the lock of the share-partition. */
+/** Runs a task in the blocking pool when the first lock or wait of a share-partition expires. Guarded by the lock of the share-partition. */
 final class ExpiryTimer {
     private final ShareEnvironment environment;
     private final Runnable task;

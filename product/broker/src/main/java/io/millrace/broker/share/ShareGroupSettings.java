@@ -2,10 +2,14 @@ package io.millrace.broker.share;
 
 import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
 import io.millrace.coordinator.share.delivery.DeliveryLimits;
+import io.millrace.coordinator.share.delivery.WaitPolicy;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.QueueConfigs;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -41,7 +45,8 @@ public record ShareGroupSettings(
                     deliveryCount.of(image, groupId),
                     recordLocks.of(image, groupId),
                     lockMs.of(image, groupId),
-                    letters.isEnabled());
+                    letters.isEnabled(),
+                    waits(own));
             return new ShareGroupSettings(
                     limits,
                     own.getOrDefault("share.auto.offset.reset", "latest").toLowerCase(Locale.ROOT),
@@ -50,6 +55,19 @@ public record ShareGroupSettings(
                     Boolean.parseBoolean(own.getOrDefault("share.renew.acknowledge.enable", "true")),
                     letters);
         }
+    }
+
+    private static WaitPolicy waits(Map<String, String> own) {
+        return new WaitPolicy(
+                (Long) value(QueueConfigs.BACKOFF_MS, own),
+                (Long) value(QueueConfigs.BACKOFF_MAX_MS, own),
+                (Long) value(QueueConfigs.DELAY_MS, own),
+                value(QueueConfigs.ORDER, own).equals("key"),
+                (Integer) value(QueueConfigs.WAITING_RECORDS_MAX, own));
+    }
+
+    private static Object value(ConfigKey key, Map<String, String> own) {
+        return key.parse(own.getOrDefault(key.name(), Objects.requireNonNull(key.defaultValue())));
     }
 
     /** Reads a key of the broker, and the limits for the group key of the same name. */

@@ -1,29 +1,20 @@
 package io.millrace.broker.share;
 
+import io.millrace.coordinator.Timestamps;
+import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.delivery.Acknowledgement;
-import io.millrace.coordinator.share.delivery.AcquiredRange;
 import io.millrace.coordinator.share.delivery.DeadLetters;
-import io.millrace.coordinator.share.delivery.ReadBatch;
 import io.millrace.coordinator.share.delivery.ShareDeliveries;
-import io.millrace.remote.read.PendingDownload;
-import io.millrace.remote.read.ReadRequest;
-import io.millrace.remote.read.ReadResult;
-import io.millrace.replication.partition.FetchIsolation;
-import io.millrace.replication.partition.GrowthWatch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
-import io.millrace.storage.PartitionLog;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.SequencedSet;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Function;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -33,9 +24,6 @@ import org.slf4j.LoggerFactory;
 /**
  * One partition as one share group reads it, while this broker leads it in one leader epoch. Safe for any thread that
  * may read from disk.
- *
- * <p>Fetches that find no records wait in order. New or released records wake one of them at a time, so thousands of
- * waiting members cost nothing.
  */
 public final class SharePartition {
     private static final Logger LOG = LoggerFactory.getLogger(SharePartition.class);
@@ -54,21 +42,15 @@ public final class SharePartition {
 
     private final ShareStateWriter writer;
     private final ExpiryTimer expiry;
-    private final SequencedSet<ShareFetchWaiter> waiters = new LinkedHashSet<>();
+    private final ShareReader reader;
+    private final WaitingMemory memory;
+    private final WaitingFetches waiters;
     /** Null until the state is loaded. */
     private @Nullable ShareDeliveries deliveries;
 
     private int stateEpoch;
     private boolean closed;
-    /** Wakes a waiter when the log grows. */
-    private @Nullable GrowthWatch growth;
-    /** The log has no records from this offset to {@link #emptyBefore}. */
-    private long emptyFrom;
-
-    private long emptyBefore;
-
-    /** The offset that waits for a download from tiered storage, or -1. */
-    private long downloadingOffset = -1;
+    private Redrives redrives = Redrives.NONE;
 
     /** Whether records are being written to the dead-letter topic, or wait for another attempt. */
     private boolean writingDeadLetters;
@@ -77,13 +59,17 @@ public final class SharePartition {
     /** To run after this object is closed, once nobody reads the partition any more. Null while somebody does. */
     private @Nullable Runnable onUnused;
 
-    SharePartition(SharePartitionKey key, Partition partition, ShareEnvironment environment) {
+    SharePartition(SharePartitionKey key, Partition partition, ShareEnvironment environment, WaitingMemory memory) {
         this.key = key;
         this.partition = partition;
         this.leaderEpoch = partition.leaderEpoch();
         this.environment = environment;
         this.writer = new ShareStateWriter(lock, this::writeState, this::writeFailed);
         this.expiry = new ExpiryTimer(environment, this::expire);
+        this.reader = new ShareReader(partition, environment, this::onDownloadEnded);
+        this.memory = memory;
+        this.waiters =
+                new WaitingFetches(partition, () -> environment.blocking().execute(this::onGrowth));
     }
 
     /** Whether this object is still valid for the partition. */
@@ -117,11 +103,13 @@ public final class SharePartition {
     private void loaded(ShareState state) {
         synchronized (lock) {
             stateEpoch = state.stateEpoch();
+            redrives = state.redrives();
             deliveries = new ShareDeliveries(
                     state.startOffset(),
                     state.batches(),
-                    environment.settings(key.groupId()).limits());
-            List.copyOf(waiters).forEach(ShareFetchWaiter::wake);
+                    environment.settings(key.groupId()).limits(),
+                    environment.clock().get());
+            waiters.wakeAll();
             writeDeadLetters();
         }
     }
@@ -132,75 +120,64 @@ public final class SharePartition {
      * @param isExact whether {@code recordsMax} may split a batch, instead of being exceeded
      */
     public AcquiredRecords acquire(String memberId, int bytesMax, int recordsMax, boolean isExact) {
+        ShareReader.Locked locked;
+        CompletableFuture<Boolean> mayBeSent;
         synchronized (lock) {
             if (expiry.isDue()) {
                 expire(); // expired records come before new ones, also if the timer is late
             }
             ShareDeliveries current = deliveries;
-            PartitionLog log = partition.logIfOpen();
-            if (closed || current == null || log == null) {
+            if (closed || current == null) {
                 return AcquiredRecords.NONE;
             }
             onUnused = null;
-            ShareGroupSettings settings = environment.settings(key.groupId());
-            current.configure(settings.limits());
-            current.logStartsAt(log.logStartOffset());
-            LogPosition limit = partition.limit(settings.isolation());
-            AcquiredRecords acquired = AcquiredRecords.NONE;
-            long nowMs = environment.nowMs();
-            while (acquired.isEmpty() && isDeliverable(current, limit)) {
-                long next = current.nextOffset();
-                boolean committed = settings.isolation() == IsolationLevel.READ_COMMITTED;
-                ReadRequest read = new ReadRequest(next, bytesMax, limit, true, committed, false, true);
-                switch (environment.reads().read(log, read)) {
-                    case ReadResult.Waiting waiting -> awaitDownload(next, waiting.download());
-                    case ReadResult.Records records ->
-                        acquired = lock(
-                                read,
-                                records,
-                                batches -> current.acquire(memberId, next, batches, recordsMax, isExact, nowMs));
-                }
+            ShareGroupSettings settings = configure(current);
+            Timestamps now = environment.clock().get();
+            locked = reader.acquire(
+                    current,
+                    settings.isolation(),
+                    bytesMax,
+                    read -> current.acquire(memberId, read, recordsMax, isExact, now));
+            changed(current);
+            if (locked == null) {
+                return AcquiredRecords.NONE;
             }
-            if (!acquired.isEmpty()) {
-                expiry.runBy(nowMs + settings.limits().lockMs());
-            }
-            wakeOrWatch();
-            return acquired;
+            long deadlineMs = now.steadyMs() + settings.limits().lockMs();
+            expiry.runBy(deadlineMs);
+            // Otherwise the next leader could deliver the previous record of a key again, or this one while the member
+            // has it.
+            mayBeSent = settings.limits().waits().isKeyOrdered()
+                    ? writer.write().thenApply(error -> error == Errors.NONE && environment.nowMs() < deadlineMs)
+                    : CompletableFuture.completedFuture(true);
         }
+        return new AcquiredRecords(TrimmedBatches.of(locked.batches(), locked.ranges()), locked.ranges(), mayBeSent);
     }
 
-    /** Offers records to the deliveries. Releases their slice, or passes it on to the result. */
-    private AcquiredRecords lock(
-            ReadRequest read, ReadResult.Records records, Function<Iterable<ReadBatch>, List<AcquiredRange>> offer) {
-        AcquiredRecords acquired = AcquiredRecords.NONE;
-        try {
-            SliceBatches batches = SliceBatches.of(records.slice());
-            if (batches.isEmpty()) {
-                emptyFrom = read.offset();
-                emptyBefore = read.limit().offset();
-                return acquired;
-            }
-            List<AcquiredRange> ranges = offer.apply(batches.deliverable(read.offset(), records.aborted()));
-            acquired = ranges.isEmpty() ? acquired : new AcquiredRecords(batches.part(ranges), ranges);
-            return acquired;
-        } finally {
-            if (acquired.isEmpty()) {
-                records.slice().release();
-            }
-        }
+    /** Applies the present settings of the group, and returns them. */
+    private ShareGroupSettings configure(ShareDeliveries current) {
+        ShareGroupSettings settings = environment.settings(key.groupId());
+        current.configure(settings.limits(), memory.hasRoom(), environment.nowMs());
+        return settings;
     }
 
-    /** @param download null if this broker cannot read remote records at all */
-    private void awaitDownload(long offset, @Nullable PendingDownload download) {
-        downloadingOffset = offset;
-        if (download != null) {
-            download.addListener(() -> environment.blocking().execute(this::onDownloadEnded));
-        }
+    /** Lets the timer, the memory budget and waiting fetches follow a change of the deliveries. */
+    private void changed(ShareDeliveries current) {
+        expiry.runBy(current.nextDueMs());
+        memory.count(current.waitingBytes());
+        wakeOrWatch();
+    }
+
+    /** Follows a change of the deliveries, and stores it. */
+    private CompletableFuture<Errors> store(ShareDeliveries current) {
+        changed(current);
+        CompletableFuture<Errors> written = writer.write();
+        writeDeadLetters();
+        return written;
     }
 
     private void onDownloadEnded() {
         synchronized (lock) {
-            downloadingOffset = -1;
+            reader.downloadEnded();
             wakeOrWatch();
         }
     }
@@ -218,11 +195,6 @@ public final class SharePartition {
         }
     }
 
-    private boolean isDeliverable(ShareDeliveries current, LogPosition limit) {
-        boolean isEmpty = current.nextOffset() >= emptyFrom && limit.offset() <= emptyBefore;
-        return !isEmpty && current.nextOffset() != downloadingOffset && current.hasDeliverable(limit.offset());
-    }
-
     /**
      * Applies a member's acknowledgements. Completes when the result survives the loss of this broker.
      *
@@ -237,7 +209,8 @@ public final class SharePartition {
             boolean isRenewal = acknowledgements.stream()
                     .flatMap(acknowledgement -> acknowledgement.types().stream())
                     .anyMatch(type -> type == Acknowledgement.RENEW);
-            if (isRenewal && !environment.settings(key.groupId()).canRenew()) {
+            ShareGroupSettings settings = configure(current);
+            if (isRenewal && !settings.canRenew()) {
                 return CompletableFuture.completedFuture(Errors.INVALID_REQUEST);
             }
             Errors error = current.acknowledge(memberId, acknowledgements, environment.nowMs());
@@ -247,10 +220,7 @@ public final class SharePartition {
             if (isRenewal) {
                 current.nextDeadlineMs().ifPresent(expiry::runBy);
             }
-            wakeOrWatch();
-            CompletableFuture<Errors> written = writer.write();
-            writeDeadLetters();
-            return written.thenApply(SharePartition::toClient);
+            return store(current).thenApply(SharePartition::toClient);
         }
     }
 
@@ -267,13 +237,10 @@ public final class SharePartition {
     CompletableFuture<Errors> release(String memberId) {
         synchronized (lock) {
             ShareDeliveries current = deliveries;
-            if (closed || current == null || !current.releaseAll(memberId)) {
+            if (closed || current == null || !current.releaseAll(memberId, environment.nowMs())) {
                 return CompletableFuture.completedFuture(Errors.NONE);
             }
-            wakeOrWatch();
-            CompletableFuture<Errors> written = writer.write();
-            writeDeadLetters();
-            return written;
+            return store(current);
         }
     }
 
@@ -335,7 +302,8 @@ public final class SharePartition {
                         leaderEpoch,
                         current.startOffset(),
                         current.finishedCount(),
-                        current.persistentState()))
+                        current.persistentState(environment.clock().get()),
+                        redrives))
                 .thenApply(ShareStateResult::error);
     }
 
@@ -350,7 +318,7 @@ public final class SharePartition {
         synchronized (lock) {
             waiters.add(waiter);
             if (closed) {
-                wakeAll();
+                waiters.wakeAll();
             } else {
                 wakeOrWatch();
             }
@@ -373,46 +341,22 @@ public final class SharePartition {
         }
         IsolationLevel isolation = environment.settings(key.groupId()).isolation();
         LogPosition limit = partition.limit(isolation);
-        if (isDeliverable(current, limit)) {
-            wakeOne();
-        } else if (growth == null) {
-            GrowthWatch watch =
-                    new GrowthWatch(partition, () -> environment.blocking().execute(this::onGrowth));
-            growth = watch;
-            watch.startBehind(limit, FetchIsolation.of(isolation));
+        if (reader.isDeliverable(current, limit)) {
+            waiters.wakeOne();
+        } else {
+            waiters.watchBehind(limit, isolation);
         }
-    }
-
-    private void wakeOne() {
-        while (!waiters.isEmpty()) {
-            if (waiters.removeFirst().wake()) {
-                return;
-            }
-        }
-    }
-
-    private void wakeAll() {
-        List<ShareFetchWaiter> all = List.copyOf(waiters);
-        waiters.clear();
-        all.forEach(ShareFetchWaiter::wake);
     }
 
     /** The log has grown, or the partition has another leader. */
     private void onGrowth() {
         synchronized (lock) {
-            stopWatching();
+            waiters.stopWatching();
             if (partition.check(leaderEpoch) == Errors.NONE) {
                 wakeOrWatch();
             } else {
-                wakeAll();
+                waiters.wakeAll();
             }
-        }
-    }
-
-    private void stopWatching() {
-        if (growth != null) {
-            growth.stop();
-            growth = null;
         }
     }
 
@@ -426,9 +370,9 @@ public final class SharePartition {
             boolean hasExpired = current.expire(environment.nowMs());
             current.nextDeadlineMs().ifPresent(expiry::runBy);
             if (hasExpired) {
-                var _ = writer.write();
-                writeDeadLetters();
-                wakeOrWatch();
+                var _ = store(current);
+            } else {
+                changed(current);
             }
         }
     }
@@ -437,6 +381,9 @@ public final class SharePartition {
     void closeWhenWritten(Runnable afterwards) {
         synchronized (lock) {
             onUnused = afterwards;
+            if (!closed && deliveries != null && deliveries.nextDueMs() != Long.MAX_VALUE) {
+                var _ = writer.write(); // waits that a fetch or the load has started must not start again
+            }
             closeIfUnused();
         }
     }
@@ -460,9 +407,10 @@ public final class SharePartition {
     void close() {
         synchronized (lock) {
             closed = true;
+            memory.count(0);
             expiry.clear();
-            stopWatching();
-            wakeAll();
+            waiters.stopWatching();
+            waiters.wakeAll();
             if (onUnused != null) {
                 // Not here, as the map of partitions calls this object while it is locked.
                 environment.blocking().execute(onUnused);

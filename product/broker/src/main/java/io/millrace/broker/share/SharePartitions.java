@@ -42,7 +42,7 @@ public final class SharePartitions {
         if (known != null && known.isCurrent(partition)) {
             return known;
         }
-        SharePartition created = new SharePartition(key, partition, environment);
+        SharePartition created = new SharePartition(key, partition, environment, new WaitingMemory(budget));
         SharePartition current = partitions.compute(key, (_, other) -> {
             budget.add(other == null ? heapBytes(key) : 0);
             return other != null && other.isCurrent(partition) ? other : created;

@@ -1,9 +1,11 @@
 package io.millrace.broker.share;
 
+import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateTags;
 import io.millrace.coordinator.share.StateBatch;
 import io.millrace.protocol.BrokerRequests;
 import java.util.List;
@@ -57,10 +59,19 @@ final class ShareStateMessages {
                                     batch.firstOffset(),
                                     batch.lastOffset(),
                                     batch.deliveryState(),
-                                    batch.deliveryCount()))
+                                    batch.deliveryCount(),
+                                    ShareStateTags.waitStartMs(batch)))
                             .toList();
                     ShareState state = new ShareState(
-                            0, found.stateEpoch(), read.leaderEpoch(), found.startOffset(), -1, 0, 0, batches);
+                            0,
+                            found.stateEpoch(),
+                            read.leaderEpoch(),
+                            found.startOffset(),
+                            -1,
+                            0,
+                            0,
+                            batches,
+                            ShareStateTags.redrives(found));
                     return result(found.errorCode(), found.errorMessage(), state);
                 });
     }
@@ -85,7 +96,8 @@ final class ShareStateMessages {
                             found.deliveryCompleteCount(),
                             0,
                             0,
-                            List.of());
+                            List.of(),
+                            Redrives.NONE);
                     return result(found.errorCode(), found.errorMessage(), state);
                 });
     }
@@ -111,7 +123,8 @@ final class ShareStateMessages {
             BrokerRequests brokers, int broker, ShareStateRequest.Write write) {
         SharePartitionKey key = write.partition();
         var batches = write.batches().stream()
-                .map(batch -> new WriteShareGroupStateRequestData.StateBatch()
+                .map(batch -> ShareStateTags.withWaitStart(
+                                batch.waitStartMs(), new WriteShareGroupStateRequestData.StateBatch())
                         .setFirstOffset(batch.firstOffset())
                         .setLastOffset(batch.lastOffset())
                         .setDeliveryState(batch.deliveryState())
@@ -121,7 +134,8 @@ final class ShareStateMessages {
                 .setGroupId(key.groupId())
                 .setTopics(List.of(new WriteShareGroupStateRequestData.WriteStateData()
                         .setTopicId(key.topicId())
-                        .setPartitions(List.of(new WriteShareGroupStateRequestData.PartitionData()
+                        .setPartitions(List.of(ShareStateTags.withRedrives(
+                                        write.redrives(), new WriteShareGroupStateRequestData.PartitionData())
                                 .setPartition(key.partition())
                                 .setStateEpoch(write.stateEpoch())
                                 .setLeaderEpoch(write.leaderEpoch())

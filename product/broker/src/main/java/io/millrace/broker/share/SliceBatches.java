@@ -1,6 +1,7 @@
 package io.millrace.broker.share;
 
 import io.millrace.coordinator.share.delivery.AcquiredRange;
+import io.millrace.coordinator.share.delivery.LogRead;
 import io.millrace.coordinator.share.delivery.ReadBatch;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.LoadedBatch;
@@ -28,7 +29,7 @@ record SliceBatches(LogSlice slice, List<Batch> batches) {
     private static final int RUNS_MAX = 20_000;
 
     /** @param position of the batch in the slice */
-    private record Batch(
+    record Batch(
             int position,
             int size,
             long firstOffset,
@@ -108,6 +109,11 @@ record SliceBatches(LogSlice slice, List<Batch> batches) {
                 .iterator();
     }
 
+    /** The {@link #deliverable} batches with their keys and timestamps. */
+    LogRead from(long firstOffset, List<AbortedRecords> aborted) {
+        return new LogRead(firstOffset, deliverable(firstOffset, aborted), new SliceFacts(this));
+    }
+
     private static boolean isIntact(SliceCheck check, Batch batch) {
         try {
             return check.isIntactBefore(batch.position() + batch.size());
@@ -122,7 +128,7 @@ record SliceBatches(LogSlice slice, List<Batch> batches) {
         if (!isDeliverable || batch.recordCount() > batch.lastOffset() - batch.firstOffset()) {
             return whole;
         }
-        try (LoadedBatch loaded = LoadedBatch.load(batch.size(), () -> copy(batch));
+        try (LoadedBatch loaded = load(batch);
                 RecordStream records = RecordStream.of(loaded.bytes())) {
             return runs(records, firstOffset, batch.lastOffset());
         } catch (RecordTooLargeException | InvalidRecordException | CorruptRecordException e) {
@@ -132,6 +138,10 @@ record SliceBatches(LogSlice slice, List<Batch> batches) {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    LoadedBatch load(Batch batch) throws IOException {
+        return LoadedBatch.load(batch.size(), () -> copy(batch));
     }
 
     private ByteBuffer copy(Batch batch) throws IOException {

@@ -2,6 +2,7 @@ package io.millrace.broker.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.delivery.AcquiredRange;
 import io.millrace.coordinator.share.delivery.DeliveryLimits;
 import io.millrace.coordinator.share.delivery.ShareDeliveries;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Locks records of batches with gaps, as compaction and imports leave them. */
 class SliceBatchesTest {
+    private static final Timestamps NOW = new Timestamps(0, 0);
     private static final long BILLION = 1_000_000_000;
 
     @TempDir
@@ -32,7 +34,7 @@ class SliceBatchesTest {
 
     private final ByteBuffer log = ByteBuffer.allocate(10_000);
     private final ShareDeliveries deliveries =
-            new ShareDeliveries(0, List.of(), new DeliveryLimits(5, 100, 1_000, false));
+            new ShareDeliveries(0, List.of(), new DeliveryLimits(5, 100, 1_000, false), NOW);
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
@@ -96,8 +98,7 @@ class SliceBatchesTest {
         try (FileChannel channel = FileChannel.open(file)) {
             LogSlice slice = new LogSlice(channel, 0, log.position(), Long.MAX_VALUE, () -> {}, _ -> {});
             long next = deliveries.nextOffset();
-            return deliveries.acquire(
-                    "member", next, SliceBatches.of(slice).deliverable(next, List.of()), recordsMax, true, 0);
+            return deliveries.acquire("member", SliceBatches.of(slice).from(next, List.of()), recordsMax, true, NOW);
         }
     }
 }

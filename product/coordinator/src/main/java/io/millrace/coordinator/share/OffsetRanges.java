@@ -24,6 +24,13 @@ public final class OffsetRanges<V> {
         return Collections.unmodifiableCollection(ranges.values());
     }
 
+    /** The ranges from the last one that starts at or before an offset, as an unmodifiable view. */
+    public Collection<Range<V>> from(long offset) {
+        Long before = ranges.floorKey(offset);
+        return Collections.unmodifiableCollection(
+                ranges.tailMap(before == null ? offset : before, true).values());
+    }
+
     /** The parts of the ranges between two offsets, both included. Offsets without a value are missing. */
     public List<Range<V>> between(long first, long last) {
         List<Range<V>> found = new ArrayList<>();

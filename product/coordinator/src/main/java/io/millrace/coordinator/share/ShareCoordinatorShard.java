@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand, ShareStateRecord> {
     private static final int STATE_BYTES = 220;
-    private static final int BATCH_BYTES = 40;
+    private static final int BATCH_BYTES = 44;
 
     /** Members that acknowledge out of order leave a few ranges for a short time. */
     private static final int USUAL_BATCHES = 16;
@@ -44,7 +44,9 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
                 undo,
                 (key, state) -> STATE_BYTES
                         + HeapSizes.of(key.groupId())
-                        + (long) BATCH_BYTES * state.batches().size());
+                        + (long) BATCH_BYTES
+                                * (state.batches().size()
+                                        + state.redrives().positions().size()));
         this.image = image;
     }
 
@@ -142,7 +144,8 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
                 0,
                 nowMs,
                 nowMs,
-                List.of());
+                List.of(),
+                known == null ? Redrives.NONE : known.redrives());
         return Decision.changed(initialize, next, ShareStateResult.DONE);
     }
 
@@ -154,11 +157,14 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
         if (write.leaderEpoch() < known.leaderEpoch()) {
             return Decision.unchanged(ShareStateResult.failed(Errors.FENCED_LEADER_EPOCH));
         }
-        if (write.stateEpoch() < known.stateEpoch()) {
+        if (write.stateEpoch() < known.stateEpoch()
+                || write.redrives().epoch() < known.redrives().epoch()) {
             return Decision.unchanged(ShareStateResult.failed(Errors.FENCED_STATE_EPOCH));
         }
+        ShareState base =
+                write.redrives().epoch() > known.redrives().epoch() ? known.clearedFor(write.redrives()) : known;
         ShareState next =
-                known.merge(write.leaderEpoch(), write.startOffset(), write.finishedCount(), write.batches(), nowMs);
+                base.merge(write.leaderEpoch(), write.startOffset(), write.finishedCount(), write.batches(), nowMs);
         return Decision.changed(write, next, ShareStateResult.DONE);
     }
 

@@ -1,6 +1,9 @@
 package io.millrace.coordinator.share;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 
 /**
@@ -21,26 +24,24 @@ public record ShareState(
         int finishedCount,
         long createdMs,
         long writtenMs,
-        List<StateBatch> batches) {
+        List<StateBatch> batches,
+        Redrives redrives) {
     public static final long NO_OFFSET = -1;
 
     /** The state of a partition that the group has never read. */
-    public static final ShareState NONE = new ShareState(0, 0, 0, NO_OFFSET, -1, 0, 0, List.of());
+    public static final ShareState NONE = new ShareState(0, 0, 0, NO_OFFSET, -1, 0, 0, List.of(), Redrives.NONE);
+
+    private static final StateBatch BEHIND_ALL =
+            new StateBatch(Long.MAX_VALUE, Long.MAX_VALUE, StateBatch.AVAILABLE, (short) 0);
 
     public ShareState {
         batches = List.copyOf(batches);
     }
 
-    /** The value of a batch that does not depend on its offsets. */
-    private record Delivery(byte state, short count) {
-        /** Grows with each change of a record: its deliveries, then the wait for a dead letter, then its end. */
-        int progress() {
-            return switch (state) {
-                case StateBatch.ACKNOWLEDGED, StateBatch.ARCHIVED -> Short.MAX_VALUE + 2;
-                case StateBatch.ARCHIVING -> Short.MAX_VALUE + 1;
-                default -> count;
-            };
-        }
+    /** Forgets the state of all records, because a redrive has moved some of them back. */
+    ShareState clearedFor(Redrives next) {
+        return new ShareState(
+                snapshotEpoch, stateEpoch, leaderEpoch, NO_OFFSET, 0, createdMs, writtenMs, List.of(), next);
     }
 
     /**
@@ -50,28 +51,50 @@ public record ShareState(
     ShareState merge(
             int newLeaderEpoch, long newStartOffset, int newFinishedCount, List<StateBatch> newer, long nowMs) {
         long start = Math.max(startOffset, newStartOffset);
-        OffsetRanges<Delivery> merged = new OffsetRanges<>();
-        batches.forEach(batch -> put(merged, batch));
-        for (StateBatch batch : newer) {
-            int progress = new Delivery(batch.deliveryState(), batch.deliveryCount()).progress();
-            List<OffsetRanges.Range<Delivery>> kept = merged.between(batch.firstOffset(), batch.lastOffset()).stream()
-                    .filter(range -> range.value().progress() >= progress)
-                    .toList();
-            put(merged, batch);
-            kept.forEach(range -> merged.put(range.first(), range.last(), range.value()));
-        }
-        List<StateBatch> result = new ArrayList<>();
-        merged.between(Math.max(0, start), Long.MAX_VALUE - 1)
-                .forEach(range -> result.add(new StateBatch(
-                        range.first(),
-                        range.last(),
-                        range.value().state(),
-                        range.value().count())));
+        List<StateBatch> sorted = new ArrayList<>(newer);
+        sorted.sort(Comparator.comparingLong(StateBatch::firstOffset));
+        List<StateBatch> result = merge(Math.max(0, start), new ArrayDeque<>(batches), new ArrayDeque<>(sorted));
         return new ShareState(
-                snapshotEpoch + 1, stateEpoch, newLeaderEpoch, start, newFinishedCount, createdMs, nowMs, result);
+                snapshotEpoch + 1,
+                stateEpoch,
+                newLeaderEpoch,
+                start,
+                newFinishedCount,
+                createdMs,
+                nowMs,
+                result,
+                redrives);
     }
 
-    private static void put(OffsetRanges<Delivery> ranges, StateBatch batch) {
-        ranges.put(batch.firstOffset(), batch.lastOffset(), new Delivery(batch.deliveryState(), batch.deliveryCount()));
+    /** Takes one pass over both, because every acknowledgement merges all waiting records. */
+    private static List<StateBatch> merge(long start, Deque<StateBatch> older, Deque<StateBatch> newer) {
+        List<StateBatch> result = new ArrayList<>();
+        for (long offset = start; offset < Long.MAX_VALUE; ) {
+            StateBatch one = skipTo(offset, older);
+            StateBatch other = skipTo(offset, newer);
+            long last = Math.min(lastUnchanged(offset, one), lastUnchanged(offset, other));
+            boolean hasOne = one.firstOffset() <= offset;
+            if (other.firstOffset() <= offset && (!hasOne || other.progress() > one.progress())) {
+                StateBatch.append(result, other.at(offset, last));
+            } else if (hasOne) {
+                StateBatch.append(result, one.at(offset, last));
+            }
+            offset = last + 1;
+        }
+        return result;
+    }
+
+    private static StateBatch skipTo(long offset, Deque<StateBatch> batches) {
+        while (!batches.isEmpty() && batches.getFirst().lastOffset() < offset) {
+            batches.removeFirst();
+        }
+        return batches.isEmpty() ? BEHIND_ALL : batches.getFirst();
+    }
+
+    /** The last offset from this one on before the batch starts or ends. */
+    private static long lastUnchanged(long offset, StateBatch batch) {
+        return offset < batch.firstOffset()
+                ? batch.firstOffset() - 1
+                : Math.min(batch.lastOffset(), Long.MAX_VALUE - 1);
     }
 }

@@ -5,8 +5,10 @@ import io.millrace.coordinator.record.RecordFieldReader;
 import io.millrace.coordinator.record.RecordFieldWriter;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>An update has no fields in brackets. Only Kafka writes updates. Here every record is a snapshot, so that
- * compaction can remove the earlier ones.
+ * compaction can remove the earlier ones. {@link ShareStateTags} has further tagged fields.
  */
 sealed interface ShareStateRecord {
     short SNAPSHOT = 0;
@@ -56,15 +58,28 @@ sealed interface ShareStateRecord {
                 .int64(state.createdMs())
                 .int64(state.writtenMs())
                 .arraySize(state.batches().size(), true);
-        state.batches()
-                .forEach(batch -> out.int64(batch.firstOffset())
-                        .int64(batch.lastOffset())
-                        .int8(batch.deliveryState())
-                        .int16(batch.deliveryCount())
-                        .unsignedVarint(0));
-        return out.unsignedVarint(1)
-                .tagged(0, new RecordFieldWriter().int32(state.finishedCount()))
-                .done();
+        state.batches().forEach(batch -> write(batch, out));
+        boolean hasRedrives = !state.redrives().equals(Redrives.NONE);
+        out.unsignedVarint(hasRedrives ? 2 : 1).tagged(0, new RecordFieldWriter().int32(state.finishedCount()));
+        if (hasRedrives) {
+            out.tagged(ShareStateTags.TAG, ShareStateTags.encode(state.redrives()));
+        }
+        return out.done();
+    }
+
+    private static void write(StateBatch batch, RecordFieldWriter out) {
+        out.int64(batch.firstOffset())
+                .int64(batch.lastOffset())
+                .int8(batch.deliveryState())
+                .int16(batch.deliveryCount());
+        if (batch.waitStartMs() == StateBatch.NO_TIME) {
+            out.unsignedVarint(0);
+        } else {
+            out.unsignedVarint(1)
+                    .unsignedVarint(ShareStateTags.TAG)
+                    .unsignedVarint(Long.BYTES)
+                    .int64(batch.waitStartMs());
+        }
     }
 
     /** Empty for a record type that this version does not know. */
@@ -90,6 +105,13 @@ sealed interface ShareStateRecord {
         long createdMs = in.int64();
         long writtenMs = in.int64();
         List<StateBatch> batches = batches(in);
+        AtomicInteger finishedCount = new AtomicInteger(-1);
+        Redrives[] redrives = {Redrives.NONE};
+        in.taggedFields(Map.of(
+                0,
+                () -> finishedCount.set(in.int32()),
+                ShareStateTags.TAG,
+                () -> redrives[0] = ShareStateTags.decode(in)));
         return new Snapshot(
                 partition,
                 new ShareState(
@@ -97,10 +119,11 @@ sealed interface ShareStateRecord {
                         stateEpoch,
                         leaderEpoch,
                         startOffset,
-                        finishedCount(in),
+                        finishedCount.get(),
                         createdMs,
                         writtenMs,
-                        batches));
+                        batches,
+                        redrives[0]));
     }
 
     private static Update update(SharePartitionKey partition, RecordFieldReader in) {
@@ -112,7 +135,13 @@ sealed interface ShareStateRecord {
     }
 
     private static List<StateBatch> batches(RecordFieldReader in) {
-        return in.structs(() -> new StateBatch(in.int64(), in.int64(), in.int8(), in.int16()));
+        return in.list(() -> new StateBatch(in.int64(), in.int64(), in.int8(), in.int16(), waitStartMs(in)));
+    }
+
+    private static long waitStartMs(RecordFieldReader in) {
+        AtomicLong timeMs = new AtomicLong(StateBatch.NO_TIME);
+        in.taggedField(ShareStateTags.TAG, () -> timeMs.set(in.int64()));
+        return timeMs.get();
     }
 
     private static int finishedCount(RecordFieldReader in) {

@@ -15,14 +15,15 @@ public sealed interface ShareStateRequest {
     /** Replaces the state by a start offset, which may be {@link ShareState#NO_OFFSET}. Each state epoch gets its start offset once. */
     record Initialize(SharePartitionKey partition, int stateEpoch, long startOffset) implements ShareStateRequest {}
 
-    /** Merges changes into the state. */
+    /** Merges changes into the state, or replaces it after a redrive. */
     record Write(
             SharePartitionKey partition,
             int stateEpoch,
             int leaderEpoch,
             long startOffset,
             int finishedCount,
-            List<StateBatch> batches)
+            List<StateBatch> batches,
+            Redrives redrives)
             implements ShareStateRequest {
         public Write {
             batches = List.copyOf(batches);

@@ -44,7 +44,7 @@ class ShareCoordinatorTest {
         long others = budget.limitBytes() - budget.usedBytes();
         budget.add(others);
         var acknowledged = new StateBatch(5, 9, StateBatch.ACKNOWLEDGED, (short) 1);
-        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 5, List.of(acknowledged))))
+        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 5, List.of(acknowledged), Redrives.NONE)))
                 .isEqualTo(Errors.NONE);
         budget.add(-others);
         assertThat(submit(new ShareStateRequest.Delete(key(0)))).isEqualTo(Errors.NONE);
@@ -57,7 +57,7 @@ class ShareCoordinatorTest {
         world.settle();
         initialize(0);
         var acknowledged = new StateBatch(5, 9, StateBatch.ACKNOWLEDGED, (short) 0);
-        submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 5, List.of(acknowledged)));
+        submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 5, List.of(acknowledged), Redrives.NONE));
 
         assertThat(initialize(0)).isEqualTo(Errors.NONE);
         assertThat(submit(new ShareStateRequest.Initialize(key(0), 0, 20))).isEqualTo(Errors.FENCED_STATE_EPOCH);

@@ -6,7 +6,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ShareStateTest {
-    private static final ShareState EMPTY = new ShareState(0, 0, 1, 10, 0, 0, 0, List.of());
+    private static final ShareState EMPTY = new ShareState(0, 0, 1, 10, 0, 0, 0, List.of(), Redrives.NONE);
 
     private static StateBatch batch(long first, long last, byte state, int count) {
         return new StateBatch(first, last, state, (short) count);

@@ -10,6 +10,7 @@ import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.MetricsSubscriptionConfigs;
+import io.millrace.metadata.config.keys.QueueConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -153,8 +154,15 @@ public final class ConfigChangePlanner {
                     "The group name is empty. To change the default of all groups, change the broker configuration");
         }
         ConfigValues values = effective.brokerValues(image);
-        return new DynamicConfigRules(
-                GroupConfigs.catalogue()::require, values, (set, remove, after) -> GroupConfigs.check(after, values));
+        return new DynamicConfigRules(GroupConfigs.catalogue()::require, values, (set, remove, after) -> {
+            GroupConfigs.check(after, values);
+            for (String key : set.keySet()) {
+                if (image.featureLevel() < FeatureLevel.QUEUES && QueueConfigs.isKey(key)) {
+                    throw new InvalidConfigurationException(
+                            FeatureLevel.tooLowMessage(key, FeatureLevel.QUEUES, image));
+                }
+            }
+        });
     }
 
     private static DynamicConfigRules clientMetricsRules(ClusterImage image, ConfigResource subscription) {

@@ -12,6 +12,7 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.KafkaBrokerKeys;
 import io.millrace.metadata.config.keys.MetricsSubscriptionConfigs;
+import io.millrace.metadata.config.keys.QueueConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -132,11 +133,12 @@ public final class EffectiveConfig {
         return Map.of(MIN_IN_SYNC, Integer.toString(minInSync));
     }
 
-    /** Descriptions of several groups: all keys, sorted by name. The groups need not exist. */
+    /** Descriptions of several groups: Kafka's keys and those that are set, sorted by name. The groups need not exist. */
     public SharedConfigDescriptions describeGroups(ClusterImage image) {
         return descriptions(
                 image,
-                ownValues -> GroupConfigs.catalogue().keys().stream(),
+                ownValues -> GroupConfigs.catalogue().keys().stream()
+                        .filter(key -> !QueueConfigs.isKey(key.name()) || ownValues.containsKey(key.name())),
                 ConfigResource.Type.GROUP,
                 ConfigSource.GROUP_CONFIG);
     }

@@ -5,6 +5,7 @@ import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import org.apache.kafka.common.InvalidRecordException;
@@ -123,6 +124,13 @@ public final class RecordStream implements Closeable {
     public void digestKey(MessageDigest digest) throws IOException {
         requireUnreadKey();
         in.transfer(fieldSize(Math.max(0, keySize)), digest::update);
+        readValueSize();
+    }
+
+    /** Writes the key to a stream. Must be the first call that reads on from {@link #next}. */
+    public void copyKeyTo(OutputStream out) throws IOException {
+        requireUnreadKey();
+        in.transfer(fieldSize(Math.max(0, keySize)), out::write);
         readValueSize();
     }
 

@@ -65,7 +65,7 @@ final class BuggyCoordinators {
         if (bug == PlantedBug.STORES_DELIVERED_AS_FINISHED && !write.batches().isEmpty()) {
             long end = write.batches().getLast().lastOffset() + 1;
             return states.submit(new ShareStateRequest.Write(
-                    write.partition(), write.stateEpoch(), write.leaderEpoch(), end, 0, List.of()));
+                    write.partition(), write.stateEpoch(), write.leaderEpoch(), end, 0, List.of(), write.redrives()));
         }
         CompletableFuture<ShareStateResult> written = states.submit(write);
         return bug == PlantedBug.CONFIRMS_BEFORE_STATE_IS_WRITTEN

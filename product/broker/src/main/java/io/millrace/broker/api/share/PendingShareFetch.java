@@ -1,6 +1,7 @@
 package io.millrace.broker.api.share;
 
 import io.millrace.broker.api.DamagedReads;
+import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.share.AcquiredRecords;
 import io.millrace.broker.share.ShareFetchWaiter;
@@ -34,6 +35,9 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
     /** How much is read from one partition at a time. */
     private static final int PARTITION_BYTES_MAX = 1 << 20;
 
+    /** A response takes no further partition once it has copied so much. */
+    private static final int HEAP_BYTES_MAX = 512 << 10;
+
     private static final byte RECORD_LIMIT_MODE = 1;
 
     private final RequestContext context;
@@ -44,6 +48,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
     private final int bytesMax;
     private final long deadlineNanos;
     private final ShareFetchResponse response;
+    private final Map<SharePartitionKey, AcquiredRecords> locked = new LinkedHashMap<>();
     private final AtomicBoolean waiting = new AtomicBoolean();
     private List<SharePartition> waitingFor = List.of();
     private @Nullable Future<?> timer;
@@ -85,6 +90,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
                 try {
                     step.run();
                 } catch (RuntimeException e) {
+                    locked.values().forEach(AcquiredRecords::release);
                     completeExceptionally(e);
                 }
             });
@@ -123,7 +129,9 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
         List<SharePartition> partitions = new ArrayList<>();
         boolean hasRecords = context.connected() && acquire(partitions);
         boolean isLate = context.nanoTime() - deadlineNanos >= 0;
-        if (hasRecords || response.isUrgent() || isLate || !context.connected()) {
+        if (hasRecords) {
+            respondWithRecords();
+        } else if (response.isUrgent() || isLate || !context.connected()) {
             respond();
         } else {
             await(partitions);
@@ -134,6 +142,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
     private boolean acquire(List<SharePartition> partitions) {
         long recordsLeft = request.maxRecords();
         int bytesLeft = bytesMax;
+        int heapBytes = 0;
         for (SharePartitionKey key : session.partitions()) {
             ShareRequests.Led led = shares.led(context.access(), key);
             Partition partition = led.partition();
@@ -143,7 +152,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
             }
             SharePartition sharePartition = shares.partitions().open(key, partition);
             partitions.add(sharePartition);
-            if (recordsLeft <= 0 || bytesLeft <= 0) {
+            if (recordsLeft <= 0 || bytesLeft <= 0 || heapBytes >= HEAP_BYTES_MAX) {
                 continue;
             }
             AcquiredRecords acquired;
@@ -159,7 +168,8 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
                 continue;
             }
             if (!acquired.isEmpty()) {
-                response.acquired(key, acquired);
+                locked.put(key, acquired);
+                heapBytes += acquired.heapBytes();
                 recordsLeft -= acquired.count();
                 bytesLeft -= acquired.records().sizeInBytes();
             }
@@ -188,6 +198,23 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
         }
         run(this::acquireOrWait);
         return true;
+    }
+
+    private void respondWithRecords() {
+        var decided = Futures.collect(
+                locked.values().stream().map(AcquiredRecords::mayBeSent).toList());
+        if (!decided.isDone()) {
+            var _ = decided.whenComplete((_, _) -> run(this::respondWithRecords));
+            return;
+        }
+        locked.forEach((key, acquired) -> {
+            if (acquired.mayBeSent().join()) {
+                response.acquired(key, acquired);
+            } else {
+                acquired.release();
+            }
+        });
+        respond();
     }
 
     private void respond() {

@@ -5,6 +5,7 @@ import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.coordinator.share.ShareStateTags;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData;
 import org.apache.kafka.common.message.ReadShareGroupStateRequestData.PartitionData;
@@ -44,14 +45,14 @@ public final class ReadShareGroupStateHandler extends ShareStateHandler<ReadShar
     }
 
     private static PartitionResult response(int partition, ShareStateResult result) {
-        return new PartitionResult()
+        return ShareStateTags.withRedrives(result.state().redrives(), new PartitionResult())
                 .setPartition(partition)
                 .setErrorCode(result.error().code())
                 .setErrorMessage(result.message())
                 .setStateEpoch(result.state().stateEpoch())
                 .setStartOffset(result.error() == Errors.NONE ? result.state().startOffset() : 0)
                 .setStateBatches(result.state().batches().stream()
-                        .map(batch -> new StateBatch()
+                        .map(batch -> ShareStateTags.withWaitStart(batch.waitStartMs(), new StateBatch())
                                 .setFirstOffset(batch.firstOffset())
                                 .setLastOffset(batch.lastOffset())
                                 .setDeliveryState(batch.deliveryState())

@@ -5,6 +5,7 @@ import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
+import io.millrace.coordinator.share.ShareStateTags;
 import io.millrace.coordinator.share.StateBatch;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
@@ -47,8 +48,13 @@ public final class WriteShareGroupStateHandler extends ShareStateHandler<WriteSh
                 partition.deliveryCompleteCount(),
                 partition.stateBatches().stream()
                         .map(batch -> new StateBatch(
-                                batch.firstOffset(), batch.lastOffset(), batch.deliveryState(), batch.deliveryCount()))
-                        .toList());
+                                batch.firstOffset(),
+                                batch.lastOffset(),
+                                batch.deliveryState(),
+                                batch.deliveryCount(),
+                                ShareStateTags.waitStartMs(batch)))
+                        .toList(),
+                ShareStateTags.redrives(partition));
     }
 
     private static PartitionResult response(int partition, ShareStateResult result) {

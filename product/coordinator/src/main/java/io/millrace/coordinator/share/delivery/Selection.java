@@ -1,10 +1,11 @@
 package io.millrace.coordinator.share.delivery;
 
-import io.millrace.coordinator.share.OffsetRanges;
 import io.millrace.coordinator.share.OffsetRanges.Range;
 import io.millrace.coordinator.share.delivery.Delivery.Available;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Selects the records of one fetch from those that are available, in the order of their offsets.
@@ -16,10 +17,11 @@ import java.util.List;
 final class Selection {
     private static final int FULL_DELIVERIES_MIN = 2;
 
-    private final OffsetRanges<Delivery> window;
+    private final DeliveryWindow window;
     private final int deliveriesMax;
     private final int fullDeliveries;
     private final List<Range<Available>> ranges = new ArrayList<>();
+    private final Set<InFlightBatch> inspected = new HashSet<>();
     private long count;
     private long countMax;
     private InFlightBatch current = InFlightBatch.NONE;
@@ -28,7 +30,7 @@ final class Selection {
     private InFlightBatch newBatch = InFlightBatch.NONE;
 
     /** @param window is only read */
-    Selection(OffsetRanges<Delivery> window, int deliveriesMax, long countMax) {
+    Selection(DeliveryWindow window, int deliveriesMax, long countMax) {
         this.window = window;
         this.deliveriesMax = deliveriesMax;
         this.fullDeliveries = Math.max(FULL_DELIVERIES_MIN, Math.ceilDiv(deliveriesMax, 2));
@@ -57,8 +59,10 @@ final class Selection {
     private void isolate(InFlightBatch next) {
         if (!next.equals(current)) {
             current = next;
-            for (Range<Delivery> range : window.between(next.firstOffset(), next.lastOffset())) {
-                isIsolated |= range.value() instanceof Available available && available.count() >= fullDeliveries;
+            if (inspected.add(next)) {
+                for (Range<Delivery> range : window.between(next.firstOffset(), next.lastOffset())) {
+                    isIsolated |= range.value() instanceof Available available && available.count() >= fullDeliveries;
+                }
             }
             if (isIsolated && count > 0) {
                 countMax = count;

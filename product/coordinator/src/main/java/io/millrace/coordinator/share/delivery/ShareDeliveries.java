@@ -1,11 +1,12 @@
 package io.millrace.coordinator.share.delivery;
 
-import io.millrace.coordinator.share.OffsetRanges;
+import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.OffsetRanges.Range;
 import io.millrace.coordinator.share.StateBatch;
 import io.millrace.coordinator.share.delivery.Delivery.Acquired;
 import io.millrace.coordinator.share.delivery.Delivery.Available;
 import io.millrace.coordinator.share.delivery.Delivery.Undeliverable;
+import io.millrace.protocol.operation.ShareWaits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -16,135 +17,127 @@ import org.apache.kafka.common.protocol.Errors;
  * Decides which member of a share group has which record of one partition. Not thread-safe.
  *
  * <pre>
- *  finished | start offset   acquired, available or finished   end offset | never delivered
+ *  finished | start offset   acquired, available, waiting or finished   end offset | not read
  * </pre>
  *
- * <p>Invariants: at most one member has a record. A finished record never comes back. The delivery count of a record and
- * the start offset never decrease. Every offset between start and end has a state, and the one at the start is not
- * finished.
+ * <p>Invariants: at most one member has a record. Except by {@link #redrive}, a finished record never comes back, and the
+ * delivery count of a record and the start offset never decrease. Every offset between start and end has a state, and the one at the
+ * start is not finished.
  */
 public final class ShareDeliveries {
-    private static final Delivery ACKNOWLEDGED = new Delivery.Acknowledged();
-    private static final Delivery ARCHIVED = new Delivery.Archived();
+    private static final int RANGE_BYTES = 120;
 
-    private final OffsetRanges<Delivery> window = new OffsetRanges<>();
+    /** So many records may wait even without room in the memory budget, so that every partition makes progress. */
+    private static final int WAITING_RECORDS_MIN = 16;
+
+    private final DeliveryWindow window;
+    private final WaitingRecords waits;
     private DeliveryLimits limits;
-    private long startOffset;
-    private long endOffset;
-    /** Number of offsets in the window that are not finished. */
-    private long unfinished;
+    private boolean hasMemory = true;
     /** Ends behind the end offset if a fetch has locked only a part of a record batch. */
     private InFlightBatch newestBatch = InFlightBatch.NONE;
 
     /** @param batches persistent state of the records from the start offset on */
-    public ShareDeliveries(long startOffset, List<StateBatch> batches, DeliveryLimits limits) {
+    public ShareDeliveries(long startOffset, List<StateBatch> batches, DeliveryLimits limits, Timestamps now) {
         this.limits = limits;
-        this.startOffset = startOffset;
-        this.endOffset = startOffset;
-        for (StateBatch batch : batches) {
-            long first = Math.max(startOffset, batch.firstOffset());
-            if (first <= batch.lastOffset()) {
-                extend(batch.lastOffset() + 1);
-                set(first, batch.lastOffset(), delivery(batch));
-            }
-        }
-        advanceStart();
+        this.window = new DeliveryWindow(startOffset);
+        this.waits = new WaitingRecords(window);
+        new StoredDeliveries(window, waits.arrivals(), limits, now).restore(batches);
+        waits.configure(limits.waits(), now.steadyMs());
     }
 
-    private Delivery delivery(StateBatch batch) {
-        return switch (batch.deliveryState()) {
-            case StateBatch.ACKNOWLEDGED -> ACKNOWLEDGED;
-            case StateBatch.ARCHIVED -> ARCHIVED;
-            case StateBatch.ARCHIVING ->
-                new Undeliverable(batch.deliveryCount(), batch.deliveryCount() < limits.deliveriesMax());
-            default -> new Available(batch.deliveryCount(), new InFlightBatch(batch.firstOffset(), batch.lastOffset()));
-        };
-    }
-
-    /** Adds undelivered records to the window. */
-    private void extend(long newEnd) {
-        if (newEnd > endOffset) {
-            window.put(endOffset, newEnd - 1, new Available(0, InFlightBatch.NONE));
-            unfinished += newEnd - endOffset;
-            endOffset = newEnd;
-        }
-    }
-
-    private void set(long first, long last, Delivery next) {
-        for (Range<Delivery> before : window.between(first, last)) {
-            unfinished -= before.value().isFinished() ? 0 : before.size();
-        }
-        window.put(first, last, next);
-        unfinished += next.isFinished() ? 0 : last - first + 1;
-    }
-
-    private void advanceStart() {
-        while (!window.all().isEmpty()) {
-            Range<Delivery> first = window.all().iterator().next();
-            if (!first.value().isFinished()) {
-                return;
-            }
-            window.remove(first.first(), first.last());
-            startOffset = first.last() + 1;
-        }
-    }
-
-    public void configure(DeliveryLimits next) {
+    /** @param mayGrow whether the broker has memory for further waiting records */
+    public void configure(DeliveryLimits next, boolean mayGrow, long nowMs) {
         limits = next;
+        hasMemory = mayGrow;
+        waits.configure(next.waits(), nowMs);
     }
 
     public long startOffset() {
-        return startOffset;
+        return window.startOffset();
     }
 
     /** Number of records behind the start offset that are finished. */
     public int finishedCount() {
-        return (int) Math.min(Integer.MAX_VALUE, endOffset - startOffset - unfinished);
+        return (int) Math.min(Integer.MAX_VALUE, window.endOffset() - window.startOffset() - window.unfinished());
     }
 
     /** Number of records that members have now. */
     public long lockedCount() {
-        return window.all().stream()
-                .filter(range -> range.value() instanceof Acquired)
-                .mapToLong(Range::size)
-                .sum();
+        return window.locked();
     }
 
-    /** Number of records that wait for a member: released ones, and those up to the end of the log that nobody had yet. */
+    /** Number of records up to the end of the log that no member has now, and that one will get. */
     public long waitingCount(long logEndOffset) {
-        return Math.max(0, logEndOffset - endOffset)
-                + window.all().stream()
-                        .filter(range -> range.value() instanceof Available)
-                        .mapToLong(Range::size)
-                        .sum();
+        return Math.max(0, logEndOffset - window.endOffset()) + window.available() + window.waiting();
+    }
+
+    /** Describes the records that wait for a time or a key. */
+    public ShareWaits waits(long logEndOffset, Timestamps now) {
+        return waits.report(window.endOffset() < logEndOffset ? reachedLimit() : ShareWaits.Limit.NONE, now);
+    }
+
+    /** Estimates the heap that a {@link WaitPolicy} adds. */
+    public long waitingBytes() {
+        return limits.waits().isEnabled() ? (long) RANGE_BYTES * window.all().size() + waits.heapBytes() : 0;
+    }
+
+    private ShareWaits.Limit reachedLimit() {
+        if (window.waiting() >= limits.waits().recordsMax()) {
+            return ShareWaits.Limit.RECORDS;
+        }
+        return hasMemory || window.waiting() < WAITING_RECORDS_MIN ? ShareWaits.Limit.NONE : ShareWaits.Limit.MEMORY;
+    }
+
+    /** Number of records that the window can take now. This bounds the persistent state. */
+    private long room() {
+        return reachedLimit() == ShareWaits.Limit.NONE
+                ? Math.max(0, limits.recordsMax() - window.unfinished() + window.waiting())
+                : 0;
     }
 
     /** The offset from which a member should read next. */
     public long nextOffset() {
-        for (Range<Delivery> range : window.all()) {
-            if (range.value() instanceof Available) {
-                return range.first();
-            }
-        }
-        return endOffset;
+        return Math.min(window.firstAvailable(), waits.firstUnexamined());
     }
 
-    /** Whether a member could get records now, if the log has any before this offset. */
+    /** Whether a member might get records now, if the log has any before this offset. */
     public boolean hasDeliverable(long logEndOffset) {
-        long next = nextOffset();
-        return next < logEndOffset && (next < endOffset || unfinished < limits.recordsMax());
+        return window.locked() < limits.recordsMax() && isReadable(nextOffset(), logEndOffset);
+    }
+
+    private boolean isReadable(long offset, long logEndOffset) {
+        return offset < logEndOffset && (offset < window.endOffset() || room() > 0);
+    }
+
+    /** The offset from which {@link #examine} needs records, if it needs any. */
+    public OptionalLong nextUnexamined(long logEndOffset) {
+        long next = waits.firstUnexamined();
+        return limits.waits().readsRecords() && isReadable(next, logEndOffset)
+                ? OptionalLong.of(next)
+                : OptionalLong.empty();
+    }
+
+    /** Notes that the records before an offset exist, so that their delay starts now at the latest. */
+    public void logEndsAt(long logEndOffset, long nowMs) {
+        if (limits.waits().delayMs() > 0) {
+            waits.arrivals().observe(logEndOffset, nowMs, limits.waits().delayMs());
+        }
     }
 
     /** Finishes the records before the start of the log, except for those that still need their dead letter. */
     public void logStartsAt(long logStartOffset) {
-        if (logStartOffset > startOffset) {
-            extend(logStartOffset);
-            for (Range<Delivery> range : window.between(startOffset, logStartOffset - 1)) {
-                if (!(range.value() instanceof Undeliverable)) {
-                    set(range.first(), range.last(), ARCHIVED);
+        if (logStartOffset > window.startOffset()) {
+            window.extend(logStartOffset);
+            for (Range<Delivery> range : window.between(window.startOffset(), logStartOffset - 1)) {
+                // A locked record keeps the next one with its key from being delivered.
+                boolean holdsKey = limits.waits().isKeyOrdered() && range.value() instanceof Acquired;
+                if (range.value().isPending() && !holdsKey) {
+                    waits.end(range.first(), range.last(), DeliveryWindow.FINISHED);
                 }
             }
-            advanceStart();
+            waits.skip(window.startOffset(), logStartOffset - 1);
+            window.advanceStart();
         }
     }
 
@@ -152,57 +145,65 @@ public final class ShareDeliveries {
      * Locks records for a member. May finish offsets without a deliverable record even if it locks nothing; the caller
      * can then read on from {@link #nextOffset}. Redeliveries can be smaller, see {@link Selection}.
      *
-     * @param readOffset result of {@link #nextOffset} from which the batches were read
-     * @param batches in the order of the log; offsets between them have no records
+     * @param read starts at {@link #nextOffset}
      * @param recordsMax how many records the member wants. Whole batches may exceed it, but not the limit of the group
      * @param isExact whether to lock a part of a batch instead
      */
-    public List<AcquiredRange> acquire(
-            String memberId,
-            long readOffset,
-            Iterable<ReadBatch> batches,
-            int recordsMax,
-            boolean isExact,
-            long nowMs) {
-        Selection selection = new Selection(window, limits.deliveriesMax(), isExact ? recordsMax : Long.MAX_VALUE);
-        long next = Math.max(readOffset, startOffset);
-        for (ReadBatch batch : batches) {
+    public List<AcquiredRange> acquire(String memberId, LogRead read, int recordsMax, boolean isExact, Timestamps now) {
+        long lockable = limits.recordsMax() - window.locked();
+        Selection selection =
+                new Selection(window, limits.deliveriesMax(), isExact ? Math.min(recordsMax, lockable) : lockable);
+        scan(read, now, batch -> {
+            if (batch.isDeliverable()) {
+                offer(selection, batch);
+            }
+            return !selection.isFull() && selection.count() < recordsMax;
+        });
+        return lock(selection, memberId, now.steadyMs() + limits.lockMs());
+    }
+
+    /** Finds out which records wait, and locks none. The read starts at {@link #nextUnexamined}. */
+    public void examine(LogRead read, Timestamps now) {
+        scan(read, now, _ -> true);
+    }
+
+    /** Finishes gaps, examines records, and passes the batches to a visitor until it returns false or the window is full. */
+    private void scan(LogRead read, Timestamps now, Predicate<ReadBatch> visitor) {
+        long next = Math.max(read.offset(), window.startOffset());
+        for (ReadBatch batch : read.batches()) {
             long first = Math.max(next, batch.firstOffset());
-            if (first >= endOffset && unfinished >= limits.recordsMax()) {
+            if (first >= window.endOffset() && room() == 0) {
+                archive(next, window.endOffset() - 1);
                 break;
             }
             archive(next, first - 1);
-            if (batch.isDeliverable()) {
-                offer(selection, first, batch);
-            } else {
+            if (!batch.isDeliverable()) {
                 archive(first, batch.lastOffset());
+            } else if (limits.waits().readsRecords()) {
+                waits.examine(first, batch.lastOffset(), read.facts(), () -> room() > 0, now);
             }
-            if (endOffset <= batch.lastOffset() || selection.isFull() || selection.count() >= recordsMax) {
+            if (!visitor.test(new ReadBatch(first, batch.lastOffset(), batch.isDeliverable()))
+                    || window.endOffset() <= batch.lastOffset()) {
                 break;
             }
             next = batch.lastOffset() + 1;
         }
-        advanceStart();
-        return lock(selection, memberId, nowMs + limits.lockMs());
+        window.advanceStart();
     }
 
-    /** Offers the available records of a batch from an offset on. Adds the new ones that are selected to the window. */
-    private void offer(Selection selection, long first, ReadBatch batch) {
-        for (Range<Delivery> range : window.between(first, batch.lastOffset())) {
+    /** Offers the available records of a batch. Adds the new ones that are selected to the window. */
+    private void offer(Selection selection, ReadBatch batch) {
+        for (Range<Delivery> range : window.between(batch.firstOffset(), batch.lastOffset())) {
             if (range.value() instanceof Available available) {
                 selection.offer(range.first(), range.last(), available, batch);
             }
         }
-        long last = Math.min(batch.lastOffset(), lastLockable());
+        long endOffset = window.endOffset();
+        long last = Math.min(batch.lastOffset(), endOffset + room() - 1);
         if (endOffset <= last) {
             InFlightBatch known = endOffset <= newestBatch.lastOffset() ? newestBatch : InFlightBatch.NONE;
-            extend(endOffset + selection.offer(endOffset, last, new Available(0, known), batch));
+            window.extend(endOffset + selection.offer(endOffset, last, new Available(0, known), batch));
         }
-    }
-
-    /** The last offset that can be locked without too many unfinished records. This bounds the persistent state. */
-    private long lastLockable() {
-        return endOffset + Math.max(0, limits.recordsMax() - unfinished) - 1;
     }
 
     private List<AcquiredRange> lock(Selection selection, String memberId, long deadlineMs) {
@@ -214,7 +215,7 @@ public final class ShareDeliveries {
                 newestBatch = batch;
             }
             int deliveryCount = range.value().count() + 1;
-            set(range.first(), range.last(), new Acquired(deliveryCount, batch, memberId, deadlineMs));
+            window.set(range.first(), range.last(), new Acquired(deliveryCount, batch, memberId, deadlineMs));
             acquired.add(new AcquiredRange(range.first(), range.last(), deliveryCount));
         }
         return acquired;
@@ -223,10 +224,11 @@ public final class ShareDeliveries {
     /** Finishes offsets that have no record for a member. */
     private void archive(long first, long last) {
         if (first <= last) {
-            extend(last + 1);
+            window.extend(last + 1);
+            waits.skip(first, last);
             for (Range<Delivery> range : window.between(first, last)) {
-                if (range.value() instanceof Available) {
-                    set(range.first(), range.last(), ARCHIVED);
+                if (range.value().isPending() && !(range.value() instanceof Acquired)) {
+                    waits.end(range.first(), range.last(), DeliveryWindow.FINISHED);
                 }
             }
         }
@@ -243,16 +245,16 @@ public final class ShareDeliveries {
         for (Acknowledgement acknowledgement : acknowledgements) {
             if (!acknowledgement.isWellFormed()
                     || acknowledgement.firstOffset() <= previousLast
-                    || acknowledgement.lastOffset() >= endOffset) {
+                    || acknowledgement.lastOffset() >= window.endOffset()) {
                 return Errors.INVALID_REQUEST;
             }
             previousLast = acknowledgement.lastOffset();
-            if (!owns(memberId, Math.max(startOffset, acknowledgement.firstOffset()), previousLast)) {
+            if (!owns(memberId, Math.max(window.startOffset(), acknowledgement.firstOffset()), previousLast)) {
                 return Errors.INVALID_RECORD_STATE;
             }
         }
-        acknowledgements.forEach(acknowledgement -> apply(memberId, acknowledgement, nowMs));
-        advanceStart();
+        acknowledgements.forEach(acknowledgement -> apply(acknowledgement, nowMs));
+        window.advanceStart();
         return Errors.NONE;
     }
 
@@ -266,44 +268,68 @@ public final class ShareDeliveries {
         return owned == Math.max(0, last - first + 1);
     }
 
-    private void apply(String memberId, Acknowledgement acknowledgement, long nowMs) {
+    private void apply(Acknowledgement acknowledgement, long nowMs) {
         long end;
-        for (long first = Math.max(startOffset, acknowledgement.firstOffset());
+        for (long first = Math.max(window.startOffset(), acknowledgement.firstOffset());
                 first <= acknowledgement.lastOffset();
                 first = end + 1) {
             end = acknowledgement.endOfRun(first);
             byte type = acknowledgement.type(first);
             for (Range<Delivery> range : window.between(first, end)) {
                 if (range.value() instanceof Acquired acquired) {
-                    set(range.first(), range.last(), next(acquired, memberId, type, nowMs));
+                    apply(range, acquired, type, nowMs);
                 }
             }
         }
     }
 
-    private Delivery next(Acquired acquired, String memberId, byte type, long nowMs) {
-        return switch (type) {
-            case Acknowledgement.ACCEPT -> ACKNOWLEDGED;
-            case Acknowledgement.RELEASE -> released(acquired);
-            case Acknowledgement.RENEW ->
-                new Acquired(acquired.count(), acquired.batch(), memberId, nowMs + limits.lockMs());
-            case Acknowledgement.REJECT -> givenUp(acquired, true);
-            default -> ARCHIVED;
-        };
+    private void apply(Range<Delivery> range, Acquired acquired, byte type, long nowMs) {
+        boolean isRejected = type == Acknowledgement.REJECT;
+        if (type == Acknowledgement.RENEW) {
+            window.set(
+                    range.first(),
+                    range.last(),
+                    new Acquired(acquired.count(), acquired.batch(), acquired.memberId(), nowMs + limits.lockMs()));
+        } else if (type == Acknowledgement.RELEASE && acquired.count() < limits.deliveriesMax()) {
+            waits.retry(range.first(), range.last(), new Available(acquired.count(), acquired.batch()), nowMs);
+        } else if (limits.hasDeadLetters() && (isRejected || type == Acknowledgement.RELEASE)) {
+            waits.end(range.first(), range.last(), new Undeliverable(acquired.count(), isRejected));
+        } else {
+            waits.end(range.first(), range.last(), DeliveryWindow.FINISHED);
+        }
     }
 
-    private Delivery givenUp(Acquired acquired, boolean isRejected) {
-        return limits.hasDeadLetters() ? new Undeliverable(acquired.count(), isRejected) : ARCHIVED;
+    /** The effect of {@link #redrive} on a record. */
+    public enum Redriven {
+        RETURNED,
+        /** The group has not finished the record, and gets it anyway. */
+        PENDING,
+        /** The window is full, or the dead letter of the record is still being written. */
+        NOT_NOW
     }
 
-    private Delivery released(Acquired acquired) {
-        return acquired.count() >= limits.deliveriesMax()
-                ? givenUp(acquired, false)
-                : new Available(acquired.count(), acquired.batch());
+    /** Makes a finished record available again, with all its deliveries. It may lie before the start offset. */
+    public Redriven redrive(long offset) {
+        Delivery state = window.at(offset);
+        if (state.isPending()) {
+            return Redriven.PENDING;
+        }
+        if (state instanceof Undeliverable
+                || window.unfinished()
+                        >= limits.recordsMax()
+                                + (hasMemory ? (long) limits.waits().recordsMax() : 0)) {
+            return Redriven.NOT_NOW;
+        }
+        window.set(offset, offset, DeliveryWindow.NEW);
+        waits.examineLater(offset, offset);
+        return Redriven.RETURNED;
     }
 
     /** The records to write to the dead-letter topic. */
     public List<DeadLetters> deadLetters() {
+        if (window.undeliverable() == 0) {
+            return List.of();
+        }
         List<DeadLetters> all = new ArrayList<>();
         for (Range<Delivery> range : window.all()) {
             if (range.value() instanceof Undeliverable(int count, boolean isRejected)) {
@@ -318,33 +344,39 @@ public final class ShareDeliveries {
         for (DeadLetters letters : written) {
             for (Range<Delivery> range : window.between(letters.firstOffset(), letters.lastOffset())) {
                 if (range.value() instanceof Undeliverable) {
-                    set(range.first(), range.last(), ARCHIVED);
+                    window.set(range.first(), range.last(), DeliveryWindow.FINISHED);
                 }
             }
         }
-        advanceStart();
+        window.advanceStart();
     }
 
     /** Releases all records of a member. Returns whether it had any. */
-    public boolean releaseAll(String memberId) {
-        return release(acquired -> acquired.memberId().equals(memberId));
+    public boolean releaseAll(String memberId, long nowMs) {
+        return release(acquired -> acquired.memberId().equals(memberId), nowMs);
     }
 
-    /** Releases the records whose locks have timed out. Returns whether there are any. */
+    /** Ends the waits that are over, and releases the records whose locks have timed out. Returns whether there are such locks. */
     public boolean expire(long nowMs) {
-        return release(acquired -> acquired.deadlineMs() <= nowMs);
+        waits.endDueWaits(nowMs);
+        return release(acquired -> acquired.deadlineMs() <= nowMs, nowMs);
     }
 
-    private boolean release(Predicate<Acquired> condition) {
+    private boolean release(Predicate<Acquired> condition, long nowMs) {
         boolean isChanged = false;
         for (Range<Delivery> range : List.copyOf(window.all())) {
             if (range.value() instanceof Acquired acquired && condition.test(acquired)) {
-                set(range.first(), range.last(), released(acquired));
+                apply(range, acquired, Acknowledgement.RELEASE, nowMs);
                 isChanged = true;
             }
         }
-        advanceStart();
+        window.advanceStart();
         return isChanged;
+    }
+
+    /** No delay or back-off ends before this time, which is {@code Long.MAX_VALUE} if there is none. */
+    public long nextDueMs() {
+        return waits.nextDueMs();
     }
 
     /** When the next lock times out. */
@@ -360,22 +392,7 @@ public final class ShareDeliveries {
      * The persistent state of the records behind the start offset. Locks do not survive a change of leader, so a record
      * that was locked for its last delivery gets another one.
      */
-    public List<StateBatch> persistentState() {
-        List<StateBatch> batches = new ArrayList<>();
-        for (Range<Delivery> range : window.all()) {
-            batches.add(
-                    switch (range.value()) {
-                        case Available(int count, InFlightBatch _) -> batch(range, StateBatch.AVAILABLE, count);
-                        case Acquired acquired -> batch(range, StateBatch.AVAILABLE, acquired.count());
-                        case Undeliverable(int count, boolean _) -> batch(range, StateBatch.ARCHIVING, count);
-                        case Delivery.Acknowledged _ -> batch(range, StateBatch.ACKNOWLEDGED, 0);
-                        case Delivery.Archived _ -> batch(range, StateBatch.ARCHIVED, 0);
-                    });
-        }
-        return batches;
-    }
-
-    private static StateBatch batch(Range<Delivery> range, byte state, int count) {
-        return new StateBatch(range.first(), range.last(), state, (short) count);
+    public List<StateBatch> persistentState(Timestamps now) {
+        return new StoredDeliveries(window, waits.arrivals(), limits, now).batches();
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.coordinator.share.delivery;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.ModelSeeds;
+import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.StateBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ class ShareDeliveriesModelTest {
     private static final DeliveryLimits LIMITS = new DeliveryLimits(4, 40, 100, true);
 
     private Random random = new Random();
-    private ShareDeliveries deliveries = new ShareDeliveries(0, List.of(), LIMITS);
+    private ShareDeliveries deliveries = new ShareDeliveries(0, List.of(), LIMITS, now());
     private final List<ReadBatch> log = new ArrayList<>();
     private final Map<Long, String> owners = new HashMap<>();
     private final Map<Long, Long> deadlines = new HashMap<>();
@@ -81,7 +82,7 @@ class ShareDeliveriesModelTest {
             long next = before;
             List<ReadBatch> read =
                     log.stream().filter(batch -> batch.lastOffset() >= next).toList();
-            for (AcquiredRange range : deliveries.acquire("last", next, read, 10, false, nowMs)) {
+            for (AcquiredRange range : deliveries.acquire("last", read(next, read), 10, false, now())) {
                 LongStream.rangeClosed(range.firstOffset(), range.lastOffset()).forEach(remaining::add);
                 List<Acknowledgement> accepted = List.of(
                         new Acknowledgement(range.firstOffset(), range.lastOffset(), List.of(Acknowledgement.ACCEPT)));
@@ -95,6 +96,14 @@ class ShareDeliveriesModelTest {
                 .forEach(offset -> assertThat(counts.getOrDefault(offset, 0))
                         .as("deliveries of record %d", offset)
                         .isGreaterThanOrEqualTo(LIMITS.deliveriesMax()));
+    }
+
+    private Timestamps now() {
+        return new Timestamps(nowMs, nowMs);
+    }
+
+    private static LogRead read(long offset, List<ReadBatch> batches) {
+        return new LogRead(offset, batches, _ -> new RecordFacts(null, 0));
     }
 
     private String member() {
@@ -117,7 +126,7 @@ class ShareDeliveriesModelTest {
                 .toList();
         int max = 1 + random.nextInt(12);
         boolean isExact = random.nextBoolean();
-        List<AcquiredRange> acquired = deliveries.acquire(member, next, read, max, isExact, nowMs);
+        List<AcquiredRange> acquired = deliveries.acquire(member, read(next, read), max, isExact, now());
         long total = 0;
         for (AcquiredRange range : acquired) {
             for (long offset = range.firstOffset(); offset <= range.lastOffset(); offset++) {
@@ -180,7 +189,7 @@ class ShareDeliveriesModelTest {
     }
 
     private void persist() {
-        persisted = deliveries.persistentState();
+        persisted = deliveries.persistentState(now());
         persistedStart = deliveries.startOffset();
     }
 
@@ -192,7 +201,7 @@ class ShareDeliveriesModelTest {
     private void leave() {
         String member = member();
         boolean isExpected = owners.values().removeIf(member::equals);
-        assertThat(deliveries.releaseAll(member)).isEqualTo(isExpected);
+        assertThat(deliveries.releaseAll(member, nowMs)).isEqualTo(isExpected);
     }
 
     private void writeDeadLetters() {
@@ -217,7 +226,7 @@ class ShareDeliveriesModelTest {
             owners.keySet().removeIf(offset -> offset < logStart);
         } else if (random.nextInt(4) == 0) {
             persist();
-            deliveries = new ShareDeliveries(persistedStart, persisted, LIMITS);
+            deliveries = new ShareDeliveries(persistedStart, persisted, LIMITS, now());
             owners.clear();
             leaderChanges++;
         }

@@ -2,6 +2,7 @@ package io.millrace.coordinator.share.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.coordinator.Timestamps;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -10,10 +11,16 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class ShareDeliveriesTest {
+    private static final Timestamps NOW = new Timestamps(0, 0);
+
+    private static LogRead read(long offset, List<ReadBatch> batches) {
+        return new LogRead(offset, batches, _ -> new RecordFacts(null, 0));
+    }
+
     @Test
     void keepsDeadLettersOfRecordsThatTheLogHasDeleted() {
-        ShareDeliveries deliveries = new ShareDeliveries(0, List.of(), new DeliveryLimits(5, 100, 1_000, true));
-        deliveries.acquire("member", 0, List.of(new ReadBatch(0, 4, true)), 10, false, 0);
+        ShareDeliveries deliveries = new ShareDeliveries(0, List.of(), new DeliveryLimits(5, 100, 1_000, true), NOW);
+        deliveries.acquire("member", read(0, List.of(new ReadBatch(0, 4, true))), 10, false, NOW);
         deliveries.acknowledge("member", List.of(new Acknowledgement(1, 2, List.of(Acknowledgement.REJECT))), 0);
 
         deliveries.logStartsAt(10);
@@ -34,7 +41,7 @@ class ShareDeliveriesTest {
     })
     void deliversAFailingRecordWithFewerAndFewerOthers(int deliveriesMax, int batchSize, String expectedSizes) {
         ShareDeliveries deliveries =
-                new ShareDeliveries(0, List.of(), new DeliveryLimits(deliveriesMax, 200, 1_000, false));
+                new ShareDeliveries(0, List.of(), new DeliveryLimits(deliveriesMax, 200, 1_000, false), NOW);
         List<ReadBatch> log = LongStream.range(0, 100 / batchSize)
                 .mapToObj(index -> new ReadBatch(index * batchSize, (index + 1) * batchSize - 1, true))
                 .toList();
@@ -42,12 +49,13 @@ class ShareDeliveriesTest {
         long accepted = 0;
 
         while (deliveries.hasDeliverable(100)) {
-            List<AcquiredRange> ranges = deliveries.acquire("member", deliveries.nextOffset(), log, 500, false, 0);
+            List<AcquiredRange> ranges =
+                    deliveries.acquire("member", read(deliveries.nextOffset(), log), 500, false, NOW);
             long first = ranges.getFirst().firstOffset();
             long last = ranges.getLast().lastOffset();
             if (first <= 30 && last >= 30) {
                 sizes.add(Long.toString(last - first + 1));
-                deliveries.releaseAll("member");
+                deliveries.releaseAll("member", 0);
             } else {
                 accepted += last - first + 1;
                 deliveries.acknowledge(
@@ -61,13 +69,13 @@ class ShareDeliveriesTest {
 
     @Test
     void recordLimitDoesNotCountRecordsOfOtherMembers() {
-        ShareDeliveries deliveries = new ShareDeliveries(0, List.of(), new DeliveryLimits(5, 100, 1_000, false));
+        ShareDeliveries deliveries = new ShareDeliveries(0, List.of(), new DeliveryLimits(5, 100, 1_000, false), NOW);
         List<ReadBatch> log = List.of(new ReadBatch(0, 9, true));
-        deliveries.acquire("first", 0, log, 1, true, 0);
-        deliveries.acquire("second", 1, log, 4, true, 0);
-        deliveries.releaseAll("first");
+        deliveries.acquire("first", read(0, log), 1, true, NOW);
+        deliveries.acquire("second", read(1, log), 4, true, NOW);
+        deliveries.releaseAll("first", 0);
 
-        assertThat(deliveries.acquire("third", 0, log, 3, true, 0))
+        assertThat(deliveries.acquire("third", read(0, log), 3, true, NOW))
                 .containsExactly(new AcquiredRange(0, 0, 2), new AcquiredRange(5, 6, 1));
     }
 }

@@ -19,7 +19,8 @@ public final class GroupConfigs {
 
     private static final ConfigCatalogue CATALOGUE = new ConfigCatalogue(
             "group",
-            Stream.concat(consumersAndShares().stream(), StreamsGroupConfigs.keys().stream())
+            Stream.of(consumersAndShares(), QueueConfigs.keys(), StreamsGroupConfigs.keys())
+                    .flatMap(List::stream)
                     .toList());
 
     private GroupConfigs() {}

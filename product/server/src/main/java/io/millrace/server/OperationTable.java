@@ -12,6 +12,7 @@ import io.millrace.broker.admin.MaintenanceOperation;
 import io.millrace.broker.admin.MoveOperation;
 import io.millrace.broker.admin.PinOperation;
 import io.millrace.broker.admin.UndeleteOperation;
+import io.millrace.broker.api.share.AwaitRecordsOperation;
 import io.millrace.broker.api.share.ShareCountsOperation;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -36,6 +37,7 @@ final class OperationTable {
         ShareGroups shares = extensions.shares();
         List<Operation<?, ?>> all = new ArrayList<>();
         all.add(new AdoptOperation(log, settings.topicDefaults()));
+        all.add(new AwaitRecordsOperation(shares.requests()));
         all.add(new CancelMovesOperation(log));
         all.add(new DescribeMovesOperation(log));
         all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));

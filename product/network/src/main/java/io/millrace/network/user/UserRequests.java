@@ -87,6 +87,10 @@ public final class UserRequests implements BrokerRequests {
         }
     }
 
+    public boolean hasByteQuota(ApiKeys key) {
+        return byteQuota(key) != null;
+    }
+
     /** Throws while the user has to wait for the byte quota of a broker. {@link #send} does not check this. */
     public void requireByteQuota(ApiKeys key, int brokerId) throws ThrottledException {
         broker.waits().requireNone(byteQuota(key), brokerId);

@@ -7,6 +7,8 @@ import io.millrace.http.RequestGuard;
 import io.millrace.rest.RestRoute;
 import io.millrace.rest.RestService;
 import io.millrace.rest.RestSources;
+import io.millrace.rest.poll.RecordWatch;
+import io.millrace.rest.read.ReadRoutes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -44,6 +46,8 @@ public final class RouteTable {
     public synchronized List<RestRoute> routes() {
         if (routes.isEmpty()) {
             routes.add(new RestRoute("GET", "/v1/openapi.json", Set.of(), call -> call.blocking(RouteTable::openApi)));
+            var watch = new RecordWatch(sources);
+            routes.addAll(ReadRoutes.create(watch));
         }
         return List.copyOf(routes);
     }

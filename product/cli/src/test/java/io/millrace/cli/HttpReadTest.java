@@ -1,0 +1,237 @@
+package io.millrace.cli;
+
+import static io.millrace.cli.HttpApiBroker.valuesOf;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.cli.HttpApiBroker.Event;
+import io.millrace.cli.HttpApiBroker.Exchange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.ResourceType;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("system")
+@Timeout(300)
+class HttpReadTest {
+    private static final String EVENTS = "Accept: text/event-stream";
+    private static HttpApiBroker api;
+
+    @BeforeAll
+    static void start(@TempDir Path data) throws Exception {
+        api = new HttpApiBroker(data);
+    }
+
+    @AfterAll
+    static void stop() {
+        api.close();
+    }
+
+    private static String get(String topic, String query) {
+        return "GET /v1/topics/" + topic + "/records?" + query;
+    }
+
+    private static JsonNode page(String topic, String query) throws IOException {
+        return api.call(200, get(topic, query));
+    }
+
+    private static String after(JsonNode page) {
+        return "cursor=" + page.get("cursor").asText();
+    }
+
+    private static Exchange stream(String user, String topic, String query, String lastId) throws IOException {
+        Exchange stream = api.open(user, get(topic, query), "", EVENTS, "Last-Event-ID: " + lastId);
+        assertThat(stream.block()).contains("HTTP/1.1 200 OK", "X-Accel-Buffering: no");
+        return stream;
+    }
+
+    @Test
+    void pagesTakePartitionsInTurnAndHaveEachRecordOnce() throws Exception {
+        api.create("pages", 3);
+        List<String> sent = new ArrayList<>();
+        for (int partition = 0; partition < 3; partition++) {
+            List<String> batch = IntStream.range(sent.size(), sent.size() + 100)
+                    .mapToObj(i -> i + "x".repeat(3000))
+                    .toList();
+            api.send("pages", partition, batch.toArray(String[]::new));
+            sent.addAll(batch);
+        }
+        List<JsonNode> pages = new ArrayList<>(List.of(page("pages", "limit=40")));
+        while (pages.getLast().get("more").asBoolean()) {
+            pages.add(page("pages", "limit=40&" + after(pages.getLast())));
+        }
+        assertThat(pages).flatExtracting(HttpApiBroker::valuesOf).containsExactlyInAnyOrderElementsOf(sent);
+        assertThat(pages)
+                .extracting(each -> each.at("/records/0/partition").asInt())
+                .startsWith(0, 1, 2);
+        assertThat(valuesOf(page("pages", "partition=1&from=-1"))).containsExactly(sent.get(199));
+        assertThat(valuesOf(page("pages", "partition=2&from=1h&limit=1"))).containsExactly(sent.get(200));
+
+        Exchange waiting = api.open("ann", get("pages", "wait=50s&" + after(pages.getLast())), "");
+        api.send("pages", 1, "new");
+        assertThat(valuesOf(waiting.json(200))).containsExactly("new");
+    }
+
+    @Test
+    void leavesOutAbortedAndOpenTransactions() throws Exception {
+        api.create("txn", 1);
+        try (var producer = api.producer(Map.of("transactional.id", "t"));
+                Exchange stream = stream("ann", "txn", "", "")) {
+            producer.initTransactions();
+            for (String value : List.of("aborted", "committed", "aborted", "open")) {
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("txn", value)).get();
+                if (value.equals("aborted")) {
+                    producer.abortTransaction();
+                } else if (value.equals("committed")) {
+                    producer.commitTransaction();
+                }
+            }
+            assertThat(valuesOf(page("txn", ""))).containsExactly("committed");
+            producer.commitTransaction();
+            assertThat(List.of(stream.event(), stream.event()))
+                    .extracting(event -> event.data().get("value").asText())
+                    .containsExactly("committed", "open");
+        }
+    }
+
+    @Test
+    void filtersAndDecodesAsConsumeDoes() throws Exception {
+        api.create("mixed", 1);
+        api.send("mixed", 0, "{\n\"id\":12345678901234567890123,\"sum\":12.5}", "text", "\0\0\0\0\7avro");
+        assertThat(page("mixed", "where=value.sum%3E10").get("records"))
+                .singleElement()
+                .extracting(each -> each.get("value").toString())
+                .isEqualTo("{\"id\":12345678901234567890123,\"sum\":12.5}");
+        assertThat(valuesOf(page("mixed", "key=t&contains=ex"))).containsExactly("text");
+        assertThat(valuesOf(page("mixed", "header=a=b"))).isEmpty();
+        assertThat(page("mixed", "decode=true&from=2")
+                        .at("/records/0/valueError")
+                        .asText())
+                .containsIgnoringCase("schema 7");
+        assertThat(page("mixed", "decode=false&limit=1").at("/records/0"))
+                .hasToString(api.commands
+                        .run("consume mixed --from beginning --json -n 1")
+                        .strip());
+    }
+
+    @Test
+    void streamResumesAtAnyEventAndFollowsNewPartitions() throws Exception {
+        api.create("live", 1);
+        String forged = "a\r\n\nevent: gap\rid: 1\ndata: {}\n\n";
+        api.send("live", 0, forged, "b");
+        Event first;
+        try (Exchange stream = stream("ann", "live", "from=beginning", "")) {
+            first = stream.event();
+        }
+        assertThat(first.data().get("value").asText()).isEqualTo(forged);
+        try (Exchange stream = stream("ann", "live", "from=beginning", first.id())) {
+            assertThat(stream.event().data().get("value").asText()).isEqualTo("b");
+            api.admin
+                    .createPartitions(Map.of("live", NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+            api.send("live", 1, "c");
+            assertThat(stream.event().data().get("value").asText()).isEqualTo("c");
+        }
+    }
+
+    @Test
+    void reportsDeletedRecordsAndARecreatedTopic() throws Exception {
+        api.create("gaps", 1);
+        api.send("gaps", 0, "a", "b", "c", "d");
+        String cursor = after(page("gaps", "limit=1"));
+        api.admin
+                .deleteRecords(Map.of(new TopicPartition("gaps", 0), RecordsToDelete.beforeOffset(3)))
+                .all()
+                .get();
+        assertThat(api.call(410, get("gaps", cursor)).get("error").asText()).contains("offsets 1 to 2", "gaps=skip");
+        api.open("ann", get("gaps", cursor), "", EVENTS).json(410);
+        try (Exchange stream = stream("ann", "gaps", cursor + "&gaps=skip", "")) {
+            assertThat(stream.event().name()).isEqualTo("gap");
+            assertThat(stream.event().data().get("value").asText()).isEqualTo("d");
+            api.admin.deleteTopics(List.of("gaps")).all().get();
+            assertThat(stream.event().data().get("status").asInt()).isEqualTo(404);
+        }
+        api.create("gaps", 1);
+        api.send("gaps", 0, "x", "y");
+        api.call(410, get("gaps", cursor));
+        JsonNode skipped = page("gaps", cursor + "&gaps=skip");
+        assertThat(skipped.at("/gaps/0/reason").asText()).isEqualTo("topic");
+        assertThat(valuesOf(skipped)).containsExactly("x", "y");
+    }
+
+    @Test
+    void streamEndsWithThePermissionOrTheLogin() throws Exception {
+        api.create("secret", 1);
+        api.addUser("bob");
+        AclBinding acl = api.allow("bob", ResourceType.TOPIC, "secret");
+        try (Exchange stream = stream("bob", "secret", "", "")) {
+            api.admin.deleteAcls(List.of(acl.toFilter())).all().get();
+            api.send("secret", 0, "a");
+            assertThat(stream.event().data().path("status").asInt()).isEqualTo(403);
+            assertThat(stream.in().readLine()).isNull();
+        }
+        api.open("bob", get("secret", ""), "").json(403);
+        api.allow("bob", ResourceType.TOPIC, "secret");
+        try (Exchange stream = stream("bob", "secret", "", "")) {
+            api.admin
+                    .alterUserScramCredentials(
+                            List.of(new UserScramCredentialDeletion("bob", ScramMechanism.SCRAM_SHA_256)))
+                    .all()
+                    .get();
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> {
+                api.send("secret", 0, "b");
+                return stream.event().data().path("status").asInt() == 401;
+            });
+        }
+    }
+
+    @Test
+    void refusesPagesAboveTheQuota() throws Exception {
+        api.create("large", 1);
+        api.send("large", 0, "x".repeat(400_000));
+        api.addUser("eve");
+        api.allow("eve", ResourceType.TOPIC, "large");
+        api.admin
+                .alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of("user", "eve")),
+                        List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 1000.0)))))
+                .all()
+                .get();
+        assertThat(valuesOf(api.open("eve", get("large", ""), "").json(200))).hasSize(1);
+        api.open("eve", get("large", ""), "").json(429);
+    }
+
+    @Test
+    void namesInvalidParameters() throws Exception {
+        api.create("invalid", 1);
+        for (String name : List.of("from", "cursor", "partition", "limit", "wait", "gaps", "header", "decode")) {
+            assertThat(api.call(400, get("invalid", name + "=x")).get("error").asText())
+                    .contains(name);
+        }
+        api.call(400, get("invalid", "where=("));
+        api.call(404, get("invalid", "partition=1"));
+        api.call(404, get("missing", ""));
+    }
+}

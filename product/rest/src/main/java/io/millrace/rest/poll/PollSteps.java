@@ -1,0 +1,172 @@
+package io.millrace.rest.poll;
+
+import io.millrace.broker.lag.Await;
+import io.millrace.http.HttpRefusalException;
+import io.millrace.metadata.TopicImage;
+import io.millrace.rest.QueryParameters;
+import io.millrace.rest.RestCall;
+import io.millrace.rest.RestException;
+import io.millrace.system.BlockingPool;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a request as a series of short steps, one at a time, and checks its login and quota before each. A step may block for a request that a broker
+ * answers at once. Between steps the request has no thread and no records, so the size of the pool limits the memory of all requests.
+ */
+public final class PollSteps {
+    /** A request waits this long for a leader or coordinator, before it fails with 503. */
+    public static final long PATIENCE_MS = 15_000;
+
+    private static final long LOGIN_CHECK_MS = 5_000;
+    private static final long RETRY_MS_MIN = 20;
+    private static final long RETRY_MS_MAX = 1_000;
+    private static final long WAIT_MS_MAX = 50_000;
+    private static final Pattern WAIT = Pattern.compile("(\\d{1,9})(ms|s|)");
+
+    private final RestCall call;
+    private final Pool pool;
+    private final Task task;
+    private final long startNanos = System.nanoTime();
+    private volatile CompletableFuture<List<Integer>> pause = new CompletableFuture<>();
+    private volatile boolean abandoned;
+    private long loginCheckedMs;
+    private long retryMs;
+    private boolean parked;
+
+    /** The work of a request. */
+    public interface Task {
+        /**
+         * Ends with an answer, or with the call that starts the next step.
+         *
+         * @param ready the partitions whose new records have ended the wait
+         */
+        void step(List<Integer> ready) throws IOException;
+
+        /** Ends the request. */
+        void fail(RestException failure);
+    }
+
+    /** The threads for one kind of request. */
+    public record Pool(Executor threads, RecordWatch watch) {
+        private static final int HEAP_BYTES_PER_THREAD = 32 << 20;
+
+        public static Pool named(String name, RecordWatch watch) {
+            return new Pool(
+                    new BlockingPool(name, Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_THREAD, 4, 16)),
+                    watch);
+        }
+    }
+
+    public PollSteps(RestCall call, Pool pool, Task task) {
+        this.call = call;
+        this.pool = pool;
+        this.task = task;
+        var _ = call.http().abandoned().thenRun(() -> {
+            abandoned = true;
+            pause.complete(List.of());
+        });
+    }
+
+    /** The parameter {@code wait}. Its maximum is below the usual timeout of proxies. */
+    public static long waitMs(QueryParameters query) {
+        String text = query.text("wait").orElse("0");
+        Matcher wait = WAIT.matcher(text);
+        long ms =
+                wait.matches() ? Long.parseLong(wait.group(1)) * (wait.group(2).equals("ms") ? 1 : 1000) : -1;
+        if (ms < 0 || ms > WAIT_MS_MAX) {
+            throw new RestException(
+                    400,
+                    "Invalid value '" + text + "' for wait: it must be a time such as 500ms or 20s, and at most 50s");
+        }
+        return ms;
+    }
+
+    /** Returns a topic that the user may read. One that is missing or not as expected may just have been changed at another broker. Blocks. */
+    public static TopicImage readableTopic(RestCall call, String name, Predicate<TopicImage> expected)
+            throws IOException {
+        call.requests().require(AclOperation.READ, ResourceType.TOPIC, name);
+        Optional<TopicImage> known = call.image().topic(name).filter(expected);
+        return known.isPresent()
+                ? known.get()
+                : Await.response(call.sources().metadata().latest())
+                        .topic(name)
+                        .orElseThrow(() -> RestCall.unknownTopic(name));
+    }
+
+    public long elapsedMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
+    public boolean isAbandoned() {
+        return abandoned;
+    }
+
+    /** Starts the next step, behind those of other requests. */
+    public void next() {
+        retryMs = 0;
+        pool.threads().execute(() -> run(List.of()));
+    }
+
+    /** The time until the next attempt after a failure. It doubles with each call. */
+    public long backOffMs() {
+        retryMs = Math.clamp(2 * retryMs, RETRY_MS_MIN, RETRY_MS_MAX);
+        return retryMs;
+    }
+
+    /** Starts the next step after a time, or before if the waiter gets records. */
+    public void nextAfter(long delayMs, @Nullable RecordWaiter waiter) throws HttpRefusalException {
+        park();
+        CompletableFuture<List<Integer>> woken = waiter == null ? new CompletableFuture<>() : waiter.woken();
+        pause = woken;
+        var timer = call.http()
+                .eventLoop()
+                .schedule(() -> woken.complete(List.of()), abandoned ? 0 : delayMs, TimeUnit.MILLISECONDS);
+        if (waiter != null) {
+            pool.watch().add(waiter);
+        }
+        var _ = woken.thenAcceptAsync(
+                ready -> {
+                    timer.cancel(false);
+                    run(ready);
+                },
+                pool.threads());
+    }
+
+    /** See {@link io.millrace.http.HttpCall#park}. */
+    public void park() throws HttpRefusalException {
+        if (!parked) {
+            call.http().park();
+            parked = true;
+        }
+    }
+
+    private void run(List<Integer> ready) {
+        long begun = call.requests().beginWork();
+        try {
+            if (abandoned) {
+                throw new RestException(400, "The client has closed its side of the connection before the response");
+            }
+            if (elapsedMs() - loginCheckedMs >= LOGIN_CHECK_MS) {
+                var _ = call.checkLogin().join();
+                loginCheckedMs = elapsedMs();
+            }
+            call.requests().requireRequestQuota();
+            task.step(ready);
+        } catch (IOException | RuntimeException e) {
+            task.fail(RestException.of(e));
+        } finally {
+            call.requests().endWork(begun);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.millrace.rest.read;
+
+import io.millrace.broker.lag.Await;
+import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.broker.lag.StartPoint;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.network.user.UserRequests;
+import io.millrace.protocol.StrictFetchLimitField;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntToLongFunction;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+
+/** Asks the leaders of a topic for committed records and offsets, as a user. Blocks for the response, but never waits for new records. */
+record CommittedReads(UserRequests requests, TopicImage topic) {
+    /** The first version with topic ids. */
+    private static final short FETCH_VERSION = 13;
+
+    private static final short LIST_OFFSETS_VERSION = 7;
+
+    /** Only a fetch that may wait starts a download from tiered storage. */
+    private static final int DOWNLOAD_WAIT_MS = 20;
+
+    int leader(int partition) {
+        return topic.partitions().get(partition).leader();
+    }
+
+    /**
+     * Fetches at most so many bytes in total. The first batch can be cut off.
+     *
+     * @param partitions with the same leader
+     */
+    List<PartitionData> fetch(List<Integer> partitions, IntToLongFunction offsets, int bytesMax) throws IOException {
+        int leader = requireLeader(partitions.getFirst());
+        var wanted = new FetchTopic().setTopicId(topic.id());
+        partitions.forEach(partition -> wanted.partitions()
+                .add(StrictFetchLimitField.addTo(new FetchPartition())
+                        .setPartition(partition)
+                        .setCurrentLeaderEpoch(topic.partitions().get(partition).leaderEpoch())
+                        .setFetchOffset(offsets.applyAsLong(partition))
+                        .setPartitionMaxBytes(bytesMax)));
+        var request = new FetchRequestData()
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+                .setMaxWaitMs(DOWNLOAD_WAIT_MS)
+                .setMaxBytes(bytesMax)
+                .setTopics(List.of(wanted));
+        FetchResponseData response =
+                Await.response(requests.send(leader, ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData()));
+        if (response.responses().isEmpty()) {
+            throw new IOException("Broker " + leader + " has throttled or rejected the fetch");
+        }
+        return response.responses().getFirst().partitions();
+    }
+
+    /** @throws IOException if the partition has an error */
+    ByteBuffer records(PartitionData data) throws IOException {
+        requireNone(data.partitionIndex(), data.errorCode());
+        return data.records() instanceof MemoryRecords records ? records.buffer() : ByteBuffer.allocate(0);
+    }
+
+    /** Finds a start point in each partition. */
+    Map<Integer, Long> offsets(List<Integer> partitions, StartPoint point) throws IOException {
+        Map<Integer, Long> found = new HashMap<>();
+        for (List<Integer> led :
+                partitions.stream().collect(Collectors.groupingBy(this::leader)).values()) {
+            Map<Integer, Long> starts = list(led, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+            Map<Integer, Long> ends =
+                    point instanceof StartPoint.Beginning ? starts : list(led, ListOffsetsRequest.LATEST_TIMESTAMP);
+            Map<Integer, Long> atTime = point instanceof StartPoint.Time(long ms) ? list(led, ms) : Map.of();
+            starts.forEach((partition, start) -> found.put(
+                    partition,
+                    point.offsetIn(
+                            new LeaderLogs.Range(start, ends.getOrDefault(partition, start)),
+                            atTime.getOrDefault(partition, -1L))));
+        }
+        return found;
+    }
+
+    private Map<Integer, Long> list(List<Integer> partitions, long timestamp) throws IOException {
+        var wanted = new ListOffsetsTopic().setName(topic.name());
+        partitions.forEach(partition -> wanted.partitions()
+                .add(new ListOffsetsPartition().setPartitionIndex(partition).setTimestamp(timestamp)));
+        var request = new ListOffsetsRequestData()
+                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
+                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+                .setTopics(List.of(wanted));
+        var response = requests.send(
+                requireLeader(partitions.getFirst()),
+                ApiKeys.LIST_OFFSETS,
+                LIST_OFFSETS_VERSION,
+                request,
+                new ListOffsetsResponseData());
+        Map<Integer, Long> offsets = new HashMap<>();
+        for (var found : Await.response(response).topics().getFirst().partitions()) {
+            requireNone(found.partitionIndex(), found.errorCode());
+            offsets.put(found.partitionIndex(), found.offset());
+        }
+        return offsets;
+    }
+
+    private int requireLeader(int partition) throws IOException {
+        if (leader(partition) == PartitionImage.NO_LEADER) {
+            throw new IOException("Partition " + partition + " has no leader. See 'millrace doctor'");
+        }
+        return leader(partition);
+    }
+
+    private void requireNone(int partition, short errorCode) throws IOException {
+        if (errorCode != Errors.NONE.code()) {
+            throw new IOException("Broker " + leader(partition) + " answers " + Errors.forCode(errorCode)
+                    + " for partition " + partition + ". If that lasts, see 'millrace doctor'");
+        }
+    }
+}

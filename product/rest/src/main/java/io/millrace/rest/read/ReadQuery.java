@@ -1,0 +1,81 @@
+package io.millrace.rest.read;
+
+import io.millrace.broker.lag.StartPoint;
+import io.millrace.formats.LiteralFilter;
+import io.millrace.formats.RecordFields;
+import io.millrace.formats.RecordFilter;
+import io.millrace.rest.QueryParameters;
+import io.millrace.rest.RestCall;
+import io.millrace.rest.RestException;
+import io.millrace.rest.poll.RecordPrinter;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The parameters of a page or stream that say which records it wants. Compiling its filter takes too long for an event loop. */
+record ReadQuery(
+        StartPoint from,
+        Optional<ReadCursor.Span> partitions,
+        boolean skipsGaps,
+        LiteralFilter literals,
+        Optional<RecordFilter> where,
+        RecordPrinter printer) {
+    private static final Pattern SPAN = Pattern.compile("(\\d{1,9})(?:-(\\d{1,9}))?");
+
+    static ReadQuery of(RestCall call, StartPoint fromByDefault) {
+        QueryParameters query = call.query();
+        var printer = new RecordPrinter(call.http().parameter("topic"), query, call::registry);
+        String gaps = query.text("gaps").orElse("fail");
+        if (!gaps.equals("fail") && !gaps.equals("skip")) {
+            throw new RestException(400, "Invalid value '" + gaps + "' for gaps: use fail or skip");
+        }
+        try {
+            return new ReadQuery(
+                    query.text("from").map(ReadQuery::startPoint).orElse(fromByDefault),
+                    query.text("partition").map(ReadQuery::span),
+                    gaps.equals("skip"),
+                    new LiteralFilter(
+                            query.text("key").orElse(null),
+                            query.all("header"),
+                            query.text("contains").orElse(null)),
+                    query.text("where").map(expression -> RecordFilter.compile(expression, printer.decoding())),
+                    printer);
+        } catch (IllegalArgumentException e) {
+            throw new RestException(400, e.getMessage());
+        }
+    }
+
+    private static StartPoint startPoint(String text) {
+        try {
+            StartPoint point = StartPoint.parse(text, Instant.now(), ZoneOffset.UTC);
+            // Negative times have special meanings in ListOffsets.
+            return point instanceof StartPoint.Time(long ms) && ms < 0 ? new StartPoint.Beginning() : point;
+        } catch (IllegalArgumentException | ArithmeticException _) {
+            throw new RestException(400, "Invalid value '" + text + "' for from: use " + StartPoint.VALID_VALUES);
+        }
+    }
+
+    private static ReadCursor.Span span(String text) {
+        Matcher span = SPAN.matcher(text);
+        if (span.matches()) {
+            int first = Integer.parseInt(span.group(1));
+            int last = span.group(2) == null ? first : Integer.parseInt(span.group(2));
+            if (first <= last) {
+                return new ReadCursor.Span(first, last);
+            }
+        }
+        throw new RestException(
+                400, "Invalid value '" + text + "' for partition: use a number, or a range such as 0-9");
+    }
+
+    boolean matches(RecordFields fields) {
+        try {
+            return literals.matches(fields.headers(), part -> printer.text(part, fields))
+                    && (where.isEmpty() || where.get().matches(fields));
+        } catch (IllegalArgumentException tooMuchWork) {
+            throw new RestException(400, tooMuchWork.getMessage());
+        }
+    }
+}

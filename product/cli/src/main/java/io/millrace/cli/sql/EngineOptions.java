@@ -28,10 +28,13 @@ final class EngineOptions {
         if (directory != null && !(Files.isDirectory(directory) && Files.isWritable(directory))) {
             throw CliException.usage("--temp-dir must be a writable directory, but it is " + directory + '.');
         }
-        String usual = System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir"));
-        return new Engine(
-                memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes(memory),
-                directory == null ? Path.of(usual) : directory);
+        return new Engine(memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes(memory), temporaryDirectory());
+    }
+
+    Path temporaryDirectory() {
+        return directory != null
+                ? directory
+                : Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
     }
 
     private static long bytes(String text) {

@@ -32,7 +32,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "sql",
         header = "Query topics with SQL.",
-        description = "Reads the committed records that exist when the query starts. The dialect is that of DuckDB.",
+        description =
+                "Reads the committed records that exist when the query starts, or with --into follows a topic. The dialect is that of DuckDB.",
         footer = """
             A topic is a table with key, value, headers, time, partition and "offset".
             The fields of a value are value.NAME, in JSON, Avro and Protobuf.
@@ -45,6 +46,8 @@ import picocli.CommandLine.Parameters;
               millrace sql "SELECT key, value.* FROM latest.users" --json
               millrace sql "SELECT * FROM orders" --output orders.parquet
               millrace sql "DESCRIBE SELECT value.* FROM orders"
+              millrace sql "FROM logs WHERE value.level = 'ERROR'" --into errors -g filter
+              millrace sql "SELECT count(*) AS n FROM errors" --window 1m --into n -g count
               millrace sql --file report.sql --from 5m --watch\
             """)
 public final class SqlCommand extends CliCommand {
@@ -64,6 +67,9 @@ public final class SqlCommand extends CliCommand {
 
     @Mixin
     OutputOptions output = new OutputOptions();
+
+    @Mixin
+    ContinuousOptions continuous = new ContinuousOptions();
 
     @Option(
             names = {"-w", "--watch"},
@@ -93,11 +99,16 @@ public final class SqlCommand extends CliCommand {
     @Override
     public Integer call() {
         String statement = statement();
+        continuous.validate(commandLine().getParseResult());
         output.validate();
         try (Engine engine = limits.open();
                 RegistryConnection connection = registry.open(client)) {
             Query query = Query.parse(engine, statement);
             var decoding = new RecordDecoding(new SchemaCache(connection.client()), keyDecoder, valueDecoder);
+            if (continuous.into != null) {
+                return new ContinuousRun(this, engine, query, decoding, err())
+                        .run(commandLine().getParseResult().hasMatchedOption("--from"));
+            }
             return new QueryRun(this, engine, query, decoding, out(), err()).run();
         } catch (QueryException e) {
             throw new CliException(

@@ -1,0 +1,16 @@
+package io.millrace.sql.continuous;
+
+/**
+ * The state from which a query continues in one partition. A query without windows needs only the offset.
+ *
+ * @param offset the first record whose result is not written yet
+ * @param timeMs the time of the partition before that record
+ * @param writtenUntilMs the end of the last window that was written
+ * @param countedUntil the offset up to which {@code dropped} has counted
+ * @param dropped the number of records that are in no window
+ */
+record Checkpoint(long offset, long timeMs, long writtenUntilMs, long countedUntil, long dropped) {
+    static Checkpoint at(long offset) {
+        return new Checkpoint(offset, 0, 0, offset, 0);
+    }
+}

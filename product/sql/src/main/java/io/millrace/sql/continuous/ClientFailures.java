@@ -1,0 +1,70 @@
+package io.millrace.sql.continuous;
+
+import com.google.common.base.Throwables;
+import io.millrace.formats.registry.RegistryErrorException;
+import io.millrace.sql.QueryException;
+import java.io.UncheckedIOException;
+import java.util.List;
+import org.apache.kafka.clients.consumer.CommitFailedException;
+import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ApplicationRecoverableException;
+import org.apache.kafka.common.errors.FencedInstanceIdException;
+import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
+import org.apache.kafka.common.errors.InvalidTimestampException;
+import org.apache.kafka.common.errors.InvalidTxnStateException;
+import org.apache.kafka.common.errors.OutOfOrderSequenceException;
+import org.apache.kafka.common.errors.RebalanceInProgressException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.TransactionAbortableException;
+import org.apache.kafka.common.errors.TransactionalIdAuthorizationException;
+
+/** Separates the failures after which a continuous query starts again from those that end it. */
+final class ClientFailures {
+    private static final List<Class<? extends KafkaException>> TEMPORARY = List.of(
+            RetriableException.class,
+            ApplicationRecoverableException.class,
+            CommitFailedException.class,
+            RebalanceInProgressException.class,
+            TransactionAbortableException.class,
+            InvalidTxnStateException.class,
+            OutOfOrderSequenceException.class);
+
+    private ClientFailures() {}
+
+    /** Returns the reason of a temporary failure, and throws any other. */
+    static String requireTemporary(RuntimeException failure, Pipeline pipeline) {
+        Throwable cause = Throwables.getRootCause(failure);
+        String advice = switch (cause) {
+            case OffsetOutOfRangeException lost ->
+                "The group's offsets " + lost.offsetOutOfRangePartitions() + " are not in the topic any more,"
+                        + " so results would be missing. To continue without these records, move those partitions with: millrace group reset "
+                        + pipeline.group();
+            case InconsistentGroupProtocolException _ ->
+                "The group '" + pipeline.group()
+                        + "' has members of another kind. Choose another --group for this query.";
+            case TransactionalIdAuthorizationException _ ->
+                "Not authorized: the query needs Write on the transactional ids with the prefix "
+                        + pipeline.transactionalIdPrefix() + ". See: millrace acl add --help";
+            case InvalidRecordException _, RecordTooLargeException _, InvalidTimestampException _ ->
+                "The topic '" + pipeline.output() + "' rejects a row: " + cause.getMessage()
+                        + "\nChange the query or the topic's configuration, and start it again with the same --group.";
+            default -> null;
+        };
+        if (advice != null) {
+            throw QueryException.failed(advice, failure);
+        }
+        // The producer reports an unexpected error code as a plain KafkaException.
+        boolean isTemporary = cause.getClass() == KafkaException.class
+                || TEMPORARY.stream().anyMatch(type -> type.isInstance(cause))
+                || (failure instanceof UncheckedIOException
+                        && !(cause instanceof RegistryErrorException error
+                                && (error.status() < 500 || error.status() == RegistryErrorException.NO_REGISTRY)));
+        if (!isTemporary || cause instanceof FencedInstanceIdException) {
+            throw failure;
+        }
+        return String.valueOf(cause.getMessage());
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.sql.continuous;
+
+import io.millrace.sql.TopicQuery;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+
+/** Tells the user about a running query, with at most one message of each kind in ten seconds. The latest message of a kind is never lost. */
+public final class Notices {
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final int WARNINGS_MAX = 20;
+
+    enum Kind {
+        RETRY,
+        UNREACHABLE,
+        DROPPED,
+        SKIPPED
+    }
+
+    private final Consumer<String> user;
+    private final Map<Kind, Long> toldNanos = new EnumMap<>(Kind.class);
+    private final Map<Kind, Supplier<String>> pending = new EnumMap<>(Kind.class);
+    private final Set<String> warnings = new HashSet<>();
+    private String role = "";
+    private long skipped;
+
+    public Notices(Consumer<String> user) {
+        this.user = user;
+    }
+
+    void add(Kind kind, Supplier<String> message) {
+        pending.put(kind, message);
+    }
+
+    void role(String message) {
+        if (!message.equals(role)) {
+            role = message;
+            user.accept(message);
+        }
+    }
+
+    void once(String warning) {
+        if (warnings.size() < WARNINGS_MAX && warnings.add(warning)) {
+            user.accept(warning);
+        }
+    }
+
+    /** Counts the undecodable records of the last run. */
+    void skipped(TopicQuery query) {
+        if (query.skipped() > 0) {
+            skipped += query.skipped();
+            String message = query.warnings().getLast() + " Skipped by this process so far: " + skipped + '.';
+            add(Kind.SKIPPED, () -> message);
+        }
+    }
+
+    void tellDue() {
+        long nowNanos = System.nanoTime();
+        for (Kind kind : Kind.values()) {
+            Long told = toldNanos.get(kind);
+            Supplier<String> message = told == null || nowNanos - told >= INTERVAL_NANOS ? pending.remove(kind) : null;
+            if (message != null) {
+                toldNanos.put(kind, nowNanos);
+                user.accept(message.get());
+            }
+        }
+    }
+
+    void tellAll() {
+        toldNanos.clear();
+        tellDue();
+    }
+}

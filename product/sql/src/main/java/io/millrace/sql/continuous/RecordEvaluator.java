@@ -1,0 +1,193 @@
+package io.millrace.sql.continuous;
+
+import io.millrace.formats.registry.RecordPart;
+import io.millrace.sql.Query;
+import io.millrace.sql.QueryException;
+import io.millrace.sql.RecordSource;
+import io.millrace.sql.RecordTypes;
+import io.millrace.sql.ResultColumn;
+import io.millrace.sql.ResultRows;
+import io.millrace.sql.SqlText;
+import io.millrace.sql.TableUse;
+import io.millrace.sql.TopicQuery;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a query without windows. Each record gives the rows that it would give alone: only records with the same types share a statement, since
+ * a fraction in one record would otherwise turn the 7 of its neighbour into 7.0.
+ */
+final class RecordEvaluator {
+    private static final int STATEMENTS_MAX = 256;
+    private static final Comparator<Row> LOG_ORDER =
+            Comparator.comparingInt(Row::partition).thenComparingLong(Row::offset);
+
+    /** @param allNull no field of the value has a content */
+    private record Row(
+            int partition,
+            long offset,
+            @Nullable String key,
+            @Nullable String headers,
+            @Nullable String value,
+            boolean allNull) {
+        static Row of(List<@Nullable String> cells) {
+            return new Row(
+                    Integer.parseInt(String.valueOf(cells.get(0))),
+                    Long.parseLong(String.valueOf(cells.get(1))),
+                    cells.get(2),
+                    cells.get(3),
+                    cells.get(4),
+                    Boolean.parseBoolean(cells.get(5)));
+        }
+    }
+
+    private final Evaluation evaluation;
+    private final RecordPlan plan;
+    private final TableUse table;
+    private final TopicQuery query;
+    private final Map<String, String> statementsByTypes = new HashMap<>();
+
+    RecordEvaluator(Evaluation evaluation, Query original) {
+        this.evaluation = evaluation;
+        this.plan = RecordPlan.of(evaluation.engine(), original);
+        this.table = plan.query().tables().getFirst();
+        this.query = evaluation.prepare(plan.query());
+        Evaluation.check(() -> evaluate(RecordTypes.UNDECODABLE, List.of()));
+    }
+
+    void run(List<ConsumerRecord<byte[], byte[]>> records, RowSink output) {
+        RecordTypes types = new RecordTypes(table, evaluation.decoding());
+        List<Row> rows = new ArrayList<>();
+        records.stream()
+                .collect(Collectors.groupingBy(types::of))
+                .forEach((type, alike) -> rows.addAll(evaluateOrBlame(type, alike)));
+        rows.sort(LOG_ORDER);
+        var sources = records.stream()
+                .sorted(Comparator.comparingInt(ConsumerRecord::partition))
+                .toList();
+        int next = 0;
+        for (Row row : rows) {
+            while (sources.get(next).partition() != row.partition()
+                    || sources.get(next).offset() != row.offset()) {
+                next++;
+            }
+            send(row, sources.get(next), output);
+        }
+    }
+
+    private void send(Row row, ConsumerRecord<byte[], byte[]> source, RowSink output) {
+        boolean copiesValue = plan.copied().contains(RowEncoding.VALUE) || (source.value() == null && row.allNull());
+        output.send(
+                source.partition(),
+                source.timestamp(),
+                plan.copied().contains(RowEncoding.KEY) ? source.key() : RowEncoding.bytes(row.key()),
+                copiesValue ? source.value() : RowEncoding.bytes(row.value()),
+                headers(row, source));
+    }
+
+    /** A header with a schema id belongs to the bytes of its key or value, so it is copied exactly if they are. */
+    private List<Header> headers(Row row, ConsumerRecord<byte[], byte[]> source) {
+        List<Header> headers = new ArrayList<>(RowEncoding.headers(row.headers()));
+        headers.removeIf(header -> !owner(header).equals(RowEncoding.HEADERS));
+        for (Header header : source.headers()) {
+            if (plan.copied().contains(owner(header))) {
+                headers.add(header);
+            }
+        }
+        return headers;
+    }
+
+    private static String owner(Header header) {
+        for (RecordPart part : RecordPart.values()) {
+            if (part.idHeader(List.of(header)) != null) {
+                return part.label();
+            }
+        }
+        return RowEncoding.HEADERS;
+    }
+
+    /** After a failure, halves the records until it finds the one that causes it. */
+    private List<Row> evaluateOrBlame(String types, List<ConsumerRecord<byte[], byte[]>> records) {
+        try {
+            return evaluate(types, records);
+        } catch (QueryException e) {
+            if (records.size() == 1 || e.kind() == QueryException.Kind.UNDECODABLE) {
+                throw Evaluation.failedAt(
+                        "offset " + records.getFirst().offset() + " of partition "
+                                + records.getFirst().partition(),
+                        e);
+            }
+            List<Row> rows = evaluateOrBlame(types, records.subList(0, records.size() / 2));
+            rows.addAll(evaluateOrBlame(types, records.subList(records.size() / 2, records.size())));
+            return rows;
+        }
+    }
+
+    private List<Row> evaluate(String types, List<ConsumerRecord<byte[], byte[]>> records) {
+        try {
+            return select(types, records);
+        } catch (QueryException e) {
+            if (String.valueOf(e.getMessage()).contains("must appear in the GROUP BY")) {
+                throw BatchIndependence.refusal("An aggregate");
+            }
+            List<List<String>> missing = plan.starFields().stream()
+                    .filter(path -> !table.paths().contains(path))
+                    .toList();
+            if (e.kind() != QueryException.Kind.INVALID || missing.isEmpty()) {
+                throw e;
+            }
+            table.paths().addAll(missing);
+            try {
+                return evaluate(types, records);
+            } finally {
+                missing.forEach(table.paths()::remove);
+            }
+        }
+    }
+
+    private List<Row> select(String types, List<ConsumerRecord<byte[], byte[]>> records) {
+        if (statementsByTypes.size() > STATEMENTS_MAX) {
+            statementsByTypes.clear();
+        }
+        List<Row> rows = new ArrayList<>();
+        boolean isUndecodable = types.equals(RecordTypes.UNDECODABLE);
+        // The first record has the types of all, so the others are added after the inference.
+        List<ConsumerRecord<byte[], byte[]>> visible = new ArrayList<>(isUndecodable ? records : records.subList(0, 1));
+        query.forgetTypes();
+        query.runOnce(_ -> RecordSource.of(visible), () -> {
+            visible.addAll(records.subList(visible.size(), records.size()));
+            String statement = isUndecodable ? statement() : statementsByTypes.computeIfAbsent(types, _ -> statement());
+            evaluation.engine().rows(statement, cells -> rows.add(Row.of(cells)));
+        });
+        evaluation.notices().skipped(query);
+        return rows;
+    }
+
+    private String statement() {
+        List<ResultColumn> fields = new ArrayList<>(
+                ResultRows.of(evaluation.engine(), plan.query().relation()).columns());
+        List<String> cells = new ArrayList<>();
+        for (String name : List.of("partition", "offset", RowEncoding.KEY, RowEncoding.HEADERS)) {
+            cells.add(RowEncoding.take(fields, RecordPlan.PREFIX + name));
+        }
+        String value = RecordPlan.PREFIX + RowEncoding.VALUE;
+        if (fields.stream().anyMatch(field -> field.name().equals(value))) {
+            cells.addAll(List.of(RowEncoding.take(fields, value), "false"));
+        } else {
+            fields.removeIf(field -> field.name().startsWith(RecordPlan.PREFIX));
+            cells.add(ResultRows.jsonObject(fields));
+            cells.add(fields.stream()
+                    .map(field -> " AND " + SqlText.identifier(field.name()) + " IS NULL")
+                    .collect(Collectors.joining("", "true", "")));
+        }
+        return "SELECT " + String.join(", ", cells) + " FROM (FROM "
+                + plan.query().relation() + ')';
+    }
+}

@@ -1,0 +1,146 @@
+package io.millrace.sql.continuous;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.sql.Engine;
+import io.millrace.sql.Query;
+import io.millrace.sql.QueryException;
+import io.millrace.sql.SqlText;
+import io.millrace.sql.TableUse;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * A query without windows, rewritten so that each row names its record. A key, a value or headers that are selected unchanged bypass DuckDB,
+ * and so keep their bytes.
+ *
+ * @param copied the parts that bypass DuckDB. Computed parts are columns with {@link #PREFIX}
+ * @param starFields the fields that {@code value.*} needs in order to bind, also for a record that has none
+ */
+record RecordPlan(Query query, Set<String> copied, Set<List<String>> starFields) {
+    static final String PREFIX = "millrace:";
+
+    private static final List<String> PARTS = List.of(RowEncoding.KEY, RowEncoding.VALUE, RowEncoding.HEADERS);
+
+    static RecordPlan of(Engine engine, Query original) {
+        String topic = original.topics().getFirst();
+        JsonNode table = BatchIndependence.require(original.tree(), topic);
+        String alias = alias(table).isEmpty() ? topic : alias(table);
+        ObjectNode tree = original.tree().deepCopy();
+        List<ObjectNode> items = tree.path("select_list")
+                .valueStream()
+                .flatMap(item -> expandStar((ObjectNode) item, alias, table.equals(tree.path("from_table"))))
+                .toList();
+        boolean hasFields = items.stream().anyMatch(item -> !PARTS.contains(name(item, alias)));
+        Set<String> copied = new HashSet<>();
+        Set<String> parts = new HashSet<>();
+        ArrayNode selected = tree.putArray("select_list");
+        for (ObjectNode item : items) {
+            String name = name(item, alias);
+            if (!PARTS.contains(name) || (hasFields && name.equals(RowEncoding.VALUE))) {
+                selected.add(item);
+            } else if (!parts.add(name)) {
+                throw QueryException.invalid(
+                        "The query selects " + name + " twice. To change it, write * REPLACE (... AS " + name + ").");
+            } else if (name.equals(topicColumn(item, alias))) {
+                copied.add(name);
+            } else {
+                selected.add(item.put("alias", PREFIX + name));
+            }
+        }
+        Stream.of("partition", "offset")
+                .forEach(name -> selected.add(column(alias, name).put("alias", PREFIX + name)));
+        String statement = "{\"error\":false,\"statements\":[{\"node\":" + tree + "}]}";
+        Query query = Query.parse(
+                engine,
+                engine.texts("SELECT json_deserialize_sql(" + SqlText.literal(statement) + ')')
+                        .getFirst());
+        // DuckDB has printed the names of files like those of topics.
+        List<TableUse> tables =
+                query.tables().stream().filter(use -> use.topic().equals(topic)).toList();
+        return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, starFields(items));
+    }
+
+    /** The star of the topic stands for the parts of a record. */
+    private static Stream<ObjectNode> expandStar(ObjectNode item, String table, boolean isOnlyTable) {
+        String relation = item.path("relation_name").asText();
+        if (!isStar(item) || !(relation.isEmpty() || relation.equalsIgnoreCase(table))) {
+            return Stream.of(item);
+        }
+        Map<String, ObjectNode> parts = new LinkedHashMap<>();
+        PARTS.forEach(part -> parts.put(part, column(table, part)));
+        boolean isPlain = (isOnlyTable || !relation.isEmpty())
+                && !item.path("columns").asBoolean()
+                && item.path("rename_list").isEmpty()
+                && item.path("qualified_exclude_list").isEmpty();
+        if (!isPlain || !changedNames(item).map(RecordPlan::lower).allMatch(PARTS::contains)) {
+            throw QueryException.invalid(
+                    "With --into, * stands for key, value and headers of the topic, and can EXCLUDE or REPLACE only"
+                            + " these. Name the columns, or write value.* for the fields.");
+        }
+        item.path("exclude_list").forEach(name -> parts.remove(lower(name.asText())));
+        for (JsonNode replacement : item.path("replace_list")) {
+            String name = lower(replacement.path("key").asText());
+            parts.put(name, ((ObjectNode) replacement.path("value")).put("alias", name));
+        }
+        return parts.values().stream();
+    }
+
+    private static Set<List<String>> starFields(List<ObjectNode> items) {
+        Set<List<String>> paths = new LinkedHashSet<>();
+        for (JsonNode item : items) {
+            String part = lower(item.path("relation_name").asText());
+            if (isStar(item) && PARTS.contains(part)) {
+                Stream.concat(changedNames(item), Stream.of(PREFIX + "none"))
+                        .forEach(name -> paths.add(List.of(part, name)));
+            }
+        }
+        return paths;
+    }
+
+    private static Stream<String> changedNames(JsonNode star) {
+        return Stream.concat(
+                        star.path("exclude_list").valueStream(),
+                        star.path("replace_list").valueStream().map(each -> each.path("key")))
+                .map(JsonNode::asText);
+    }
+
+    private static boolean isStar(JsonNode item) {
+        return item.path("class").asText().equals("STAR");
+    }
+
+    /** Empty for a field such as {@code value.key}, which is not the key of the output. */
+    private static String name(JsonNode item, String table) {
+        return alias(item).isEmpty() ? topicColumn(item, table) : lower(alias(item));
+    }
+
+    private static String topicColumn(JsonNode item, String table) {
+        JsonNode names = item.path("column_names");
+        boolean isColumn = names.size() == 1
+                || (names.size() == 2 && names.path(0).asText().equalsIgnoreCase(table));
+        return isColumn ? lower(names.path(names.size() - 1).asText()) : "";
+    }
+
+    private static ObjectNode column(String table, String name) {
+        ObjectNode column =
+                JsonNodeFactory.instance.objectNode().put("class", "COLUMN_REF").put("type", "COLUMN_REF");
+        column.putArray("column_names").add(table).add(name);
+        return column;
+    }
+
+    private static String alias(JsonNode node) {
+        return node.path("alias").asText();
+    }
+
+    private static String lower(String name) {
+        return name.toLowerCase(Locale.ROOT);
+    }
+}

@@ -1,0 +1,195 @@
+package io.millrace.sql.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.formats.RecordDecoding;
+import io.millrace.sql.Engine;
+import io.millrace.sql.Query;
+import io.millrace.sql.RecordSource;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("system")
+class EvaluatorsTest {
+    private final Engine engine = new Engine();
+    private final List<String> told = new ArrayList<>();
+    private final Evaluation evaluation =
+            new Evaluation(engine, RecordDecoding.WITHOUT_REGISTRY, true, Path.of(""), new Notices(told::add));
+    private final List<String> sent = new ArrayList<>();
+
+    @AfterEach
+    void closeEngine() {
+        engine.close();
+    }
+
+    @Test
+    void rowsDoNotDependOnOtherRecordsOfTheBatch() {
+        var records = records(
+                "{'n':7}",
+                "{'n':7.5,'m':[1]}",
+                "{'n':'x'}",
+                "{'n':8}",
+                null,
+                "{}",
+                "{'n':{'a':1}}",
+                "{'n':{'b':2}}",
+                "{'n':9223372036854775807}",
+                "{'n':9223372036854775808}",
+                "{'n':1e3}",
+                "{'n':null,'m':[1.5]}",
+                "{'n':9}");
+        for (String sql :
+                List.of("SELECT value.n, value.n::VARCHAR AS text FROM t", "SELECT key, value.* EXCLUDE (m) FROM t")) {
+            RecordEvaluator evaluator = evaluator(sql);
+            sent.clear();
+            records.forEach(entry -> evaluator.run(List.of(entry), this::send));
+            List<String> alone = List.copyOf(sent);
+            assertThat(run(sql, records)).hasSameSizeAs(records).isEqualTo(alone);
+        }
+        assertThat(sent)
+                .startsWith(
+                        "0 k0 {'n':7} []",
+                        "1 k1 {'n':7.5} []",
+                        "2 k2 {'n':'x'} []",
+                        "3 k3 {'n':8} []",
+                        "4 k4 null []",
+                        "5 k5 {} []");
+    }
+
+    @Test
+    void copiesUnchangedPartsAndEncodesComputedOnes() {
+        var records = records("{ 'n': 1.50, 'key': 'a' }", "{'n':0}");
+        records.getFirst().headers().add("trace", null);
+        assertThat(run("FROM t WHERE value.n > 1", records)).containsExactly("0 k0 { 'n': 1.50, 'key': 'a' } [trace]");
+        assertThat(run("SELECT * REPLACE (struct_update(value, n := 0) AS value) FROM t WHERE value.n > 1", records))
+                .containsExactly("0 k0 {'n':0,'key':'a'} [trace]");
+        assertThat(run("SELECT value.key, upper(value.key) AS key, {origin: 1} AS headers FROM t", records))
+                .containsExactly("0 A {'key':'a'} [origin]", "1 null {'key':null} [origin]");
+        assertThat(run("SELECT key, sha256(value.email) AS customer FROM t", records((String) null)))
+                .containsExactly("0 k0 null []");
+    }
+
+    @Test
+    void keepsTheOrderOfRecordsInJoinWithFile(@TempDir Path directory) throws IOException {
+        Path names = Files.writeString(directory.resolve("names.csv"), "id,name\n1,one\n2,two\n");
+        assertThat(run(
+                        "SELECT name FROM t o LEFT JOIN '" + names + "' ON id = o.value.n",
+                        records("{'n':3}", "{'n':2}", "{'n':1}")))
+                .containsExactly("0 null {'name':null} []", "1 null {'name':'two'} []", "2 null {'name':'one'} []");
+    }
+
+    @Test
+    void refusesQueriesThatCombineRecords() {
+        for (String sql : List.of(
+                "SELECT count(*) FROM t",
+                "SELECT geomean(value.n) FROM t",
+                "SELECT sum(value.n) + 1 FROM t",
+                "SELECT key FROM t GROUP BY ALL",
+                "SELECT key FROM t GROUP BY key",
+                "SELECT DISTINCT key FROM t",
+                "FROM t ORDER BY time",
+                "FROM t LIMIT 1",
+                "SELECT lag(key) OVER () FROM t",
+                "FROM t USING SAMPLE 1",
+                "SELECT a.key FROM t a, t b",
+                "FROM t WHERE time = (SELECT max(time) FROM t)",
+                "FROM (FROM t LIMIT 1)",
+                "WITH t AS (FROM t LIMIT 1) FROM t",
+                "SELECT key FROM t UNION SELECT 'a'",
+                "SELECT key FROM range(3) LEFT JOIN t ON true",
+                "SELECT key FROM t POSITIONAL JOIN range(3)",
+                "SUMMARIZE FROM t",
+                "SELECT (SELECT max(t.time)) FROM t")) {
+            assertThatThrownBy(() -> evaluator(sql), "%s", sql).hasMessageContaining("--window");
+        }
+        assertThatThrownBy(() -> evaluator("SELECT vlaue FROM t")).hasMessageContaining("vlaue");
+    }
+
+    @Test
+    void namesTheRecordThatFailsAndCountsSkippedOnes() {
+        assertThatThrownBy(() ->
+                        run("SELECT value.n::INT FROM t", records("{'n':'1'}", "{'n':'2'}", "{'n':'x'}", "{'n':'3'}")))
+                .hasMessageContaining("offset 2 of partition 0");
+        assertThat(run("SELECT value.n FROM t WHERE value.n > 0", records("{'n':", "{'n':1}", "text")))
+                .containsExactly("1 null {'n':1} []");
+        evaluation.notices().tellAll();
+        assertThat(told).singleElement().asString().contains("offset 0", "so far: 2.");
+    }
+
+    @Test
+    void windowHasItsOwnTypesAndReadsSpilledRecordsInOrder(@TempDir Path directory) {
+        var evaluator = new WindowEvaluator(
+                evaluation, Query.parse(engine, "SELECT min(key) AS key, list(value.n) AS n FROM t"));
+        evaluator.run(RecordSource.of(records("{'n':0.5}")), 0, 1_000, this::send);
+        try (var window = new WindowRecords("t", directory)) {
+            var records = records("{'n':1,'long':'" + "x".repeat(3 << 20) + "'}", null, "{'n':3}");
+            records.subList(0, 2).forEach(window::add);
+            window.spill();
+            assertThat(window.heapBytes()).isZero();
+            assertThat(directory).isEmptyDirectory();
+            window.add(records.getLast());
+            evaluator.run(window, 1_000, 2_000, this::send);
+        }
+        assertThat(sent)
+                .endsWith(
+                        "1000 k0 {'window_start':'1970-01-01T00:00:01Z','window_end':'1970-01-01T00:00:02Z','n':[1,null,3]} []");
+    }
+
+    private RecordEvaluator evaluator(String sql) {
+        return new RecordEvaluator(evaluation, Query.parse(engine, sql));
+    }
+
+    private List<String> run(String sql, List<ConsumerRecord<byte[], byte[]>> records) {
+        sent.clear();
+        evaluator(sql).run(records, this::send);
+        return sent;
+    }
+
+    private void send(
+            int source, long timestampMs, byte @Nullable [] key, byte @Nullable [] value, Iterable<Header> headers) {
+        assertThat(source).isZero();
+        List<String> names = new ArrayList<>();
+        headers.forEach(header -> names.add(header.key()));
+        sent.add(timestampMs + " " + text(key) + ' ' + text(value) + ' ' + names);
+    }
+
+    private static String text(byte @Nullable [] bytes) {
+        return bytes == null ? "null" : Utils.utf8(bytes).replace('"', '\'');
+    }
+
+    /** The time of each record is its offset. */
+    private static List<ConsumerRecord<byte[], byte[]>> records(@Nullable String... values) {
+        List<ConsumerRecord<byte[], byte[]>> records = new ArrayList<>();
+        for (String value : values) {
+            int n = records.size();
+            records.add(new ConsumerRecord<>(
+                    "t",
+                    0,
+                    n,
+                    n,
+                    TimestampType.CREATE_TIME,
+                    0,
+                    0,
+                    Utils.utf8("k" + n),
+                    value == null ? null : Utils.utf8(value.replace('\'', '"')),
+                    new RecordHeaders(),
+                    Optional.empty()));
+        }
+        return records;
+    }
+}

@@ -1,0 +1,43 @@
+package io.millrace.sql.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class GroupCheckpointsTest {
+    private static final WindowRules MINUTES = new WindowRules(60_000, 0, 1, 0);
+    private static final Pipeline COUNT = new Pipeline("logs", "counts", "g", "query", MINUTES);
+    private static final Checkpoint STATE = new Checkpoint(7, 130_000, 120_000, 9, 2);
+
+    private final Map<TopicPartition, OffsetAndMetadata> committed =
+            new GroupCheckpoints(COUNT, Map.of(), 2).encode(Map.of(0, STATE));
+
+    @Test
+    void restoresStateForChangedQueryButNotAfterReset() {
+        var group = new GroupCheckpoints(new Pipeline("logs", "counts", "g", "corrected", MINUTES), committed, 3);
+        OffsetAndMetadata offset = committed.values().iterator().next();
+        assertThat(group.queryChanged()).isTrue();
+        assertThat(group.wasAdded(1)).isFalse();
+        assertThat(group.wasAdded(2)).isTrue();
+        assertThat(group.decode(offset)).isEqualTo(STATE);
+        assertThat(group.decode(new OffsetAndMetadata(7))).isEqualTo(Checkpoint.at(7));
+        assertThat(group.decode(new OffsetAndMetadata(0, offset.metadata()))).isEqualTo(Checkpoint.at(0));
+    }
+
+    @Test
+    void refusesGroupOfAnotherInputOutputOrWindow() {
+        Map.of(
+                        "reads the topic 'logs'",
+                        new Pipeline("other", "counts", "g", "query", MINUTES),
+                        "writes into 'counts'",
+                        new Pipeline("logs", "other", "g", "query", MINUTES),
+                        "--window 60s",
+                        new Pipeline("logs", "counts", "g", "query", null))
+                .forEach((reason, other) -> assertThatThrownBy(() -> new GroupCheckpoints(other, committed, 2))
+                        .hasMessageContaining(reason));
+    }
+}

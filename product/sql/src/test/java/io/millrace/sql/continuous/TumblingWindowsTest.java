@@ -1,0 +1,134 @@
+package io.millrace.sql.continuous;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.sql.continuous.TumblingWindows.Verdict;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.junit.jupiter.api.Test;
+
+class TumblingWindowsTest {
+    private static final WindowRules RULES = new WindowRules(100, 30, 1_000, 0);
+    private static final Map<Integer, Checkpoint> START = Map.of(0, Checkpoint.at(0), 1, Checkpoint.at(0));
+    private static final long NOW_MS = 1_000_000;
+    private static final int RECORDS = 150;
+
+    private final TumblingWindows windows = new TumblingWindows(RULES, START);
+
+    private record Result(List<Set<String>> windows, long dropped) {}
+
+    @Test
+    void givesTheSameResultForAnyOrderOfFetchesAndCrashes() {
+        long firstSeed = Long.getLong("seed", 1);
+        for (long seed = firstSeed; seed < firstSeed + 200; seed++) {
+            Random random = new Random(seed);
+            long[][] times = new long[2][RECORDS];
+            for (long[] partition : times) {
+                long step = random.nextInt(3, 40);
+                Arrays.setAll(partition, offset -> offset * step + random.nextInt(200));
+            }
+            assertThat(runWithCrashes(times, random)).as("seed %d", seed).isEqualTo(expected(times));
+        }
+    }
+
+    private static Result expected(long[][] times) {
+        Map<Long, Set<String>> members = new TreeMap<>();
+        long late = 0;
+        for (int partition = 0; partition < 2; partition++) {
+            for (int offset = 0; offset < RECORDS; offset++) {
+                long end = (times[partition][offset] / 100 + 1) * 100;
+                if (Arrays.stream(times[partition], 0, offset).anyMatch(earlier -> earlier >= end + 30)) {
+                    late++;
+                } else {
+                    members.computeIfAbsent(end, _ -> new TreeSet<>()).add(partition + "@" + offset);
+                }
+            }
+        }
+        return new Result(List.copyOf(members.values()), late);
+    }
+
+    private static Result runWithCrashes(long[][] times, Random random) {
+        List<Set<String>> written = new ArrayList<>();
+        Map<Integer, Checkpoint> committed = START;
+        long nowMs = NOW_MS;
+        while (committed.values().stream().anyMatch(checkpoint -> checkpoint.offset() < RECORDS)) {
+            TumblingWindows process = new TumblingWindows(RULES, committed);
+            Map<Long, Set<String>> members = new TreeMap<>();
+            List<Set<String>> uncommitted = new ArrayList<>();
+            int[] next = new int[2];
+            committed.forEach((partition, checkpoint) -> next[partition] = (int) checkpoint.offset());
+            while (random.nextInt(25) > 0) {
+                int partition = random.nextInt(2);
+                for (int left = random.nextInt(20); left > 0 && next[partition] < RECORDS; left--) {
+                    int offset = next[partition]++;
+                    long timeMs = times[partition][offset];
+                    if (process.add(partition, offset, timeMs, nowMs) == Verdict.ACCEPTED) {
+                        members.computeIfAbsent(RULES.startOf(timeMs), _ -> new TreeSet<>())
+                                .add(partition + "@" + offset);
+                    }
+                }
+                nowMs += 500;
+                process.observeEnd(partition, RECORDS, nowMs);
+                process.nextComplete().ifPresent(startMs -> {
+                    uncommitted.add(members.remove(startMs));
+                    process.closeOldest();
+                });
+                if (random.nextBoolean()) {
+                    committed = process.checkpoints();
+                    written.addAll(uncommitted);
+                    uncommitted.clear();
+                }
+            }
+        }
+        return new Result(written, new TumblingWindows(RULES, committed).dropped());
+    }
+
+    @Test
+    void waitsForPartitionThatIsUnreachableOrHasAnOpenTransaction() {
+        windows.add(0, 0, 10, NOW_MS);
+        windows.add(0, 1, 130, NOW_MS);
+        windows.observeEnd(1, 5, NOW_MS);
+        windows.observeEnd(1, 5, NOW_MS + 2_000);
+        assertThat(windows.nextComplete()).isEmpty();
+
+        windows.advance(1, 5);
+        windows.observeEnd(1, 5, NOW_MS + 3_000);
+        windows.notIdle(1);
+        windows.observeEnd(1, 5, NOW_MS + 5_000);
+        assertThat(windows.nextComplete()).isEmpty();
+
+        windows.observeEnd(1, 5, NOW_MS + 6_000);
+        assertThat(windows.nextComplete()).hasValue(0);
+        windows.closeOldest();
+        assertThat(windows.add(1, 5, 99, NOW_MS)).isEqualTo(Verdict.LATE);
+        assertThat(windows.add(1, 6, 100, NOW_MS)).isEqualTo(Verdict.ACCEPTED);
+    }
+
+    @Test
+    void timestampsInTheFutureMakeNoRecordLateAndWaitForTheClock() {
+        assertThat(windows.add(0, 0, Long.MAX_VALUE, NOW_MS)).isEqualTo(Verdict.INVALID_TIME);
+        assertThat(windows.add(0, 1, NOW_MS + 60_000, NOW_MS)).isEqualTo(Verdict.ACCEPTED);
+        assertThat(windows.add(0, 2, 10, NOW_MS)).isEqualTo(Verdict.ACCEPTED);
+        observeEnds(NOW_MS);
+        observeEnds(NOW_MS + 59_000);
+        assertThat(windows.nextComplete()).as("after a gap").isEmpty();
+        observeEnds(NOW_MS + 60_129);
+        assertThat(windows.nextComplete()).hasValue(0);
+        windows.closeOldest();
+        assertThat(windows.nextComplete()).isEmpty();
+
+        observeEnds(NOW_MS + 60_130);
+        assertThat(windows.nextComplete()).hasValue(NOW_MS + 60_000);
+    }
+
+    private void observeEnds(long atMs) {
+        windows.observeEnd(0, 3, atMs);
+        windows.observeEnd(1, 0, atMs);
+    }
+}

@@ -45,6 +45,7 @@
     <module>tests/simulation</module>
     <module>tests/compatibility/classpaths/apache-kafka</module>
     <module>tests/compatibility/classpaths/confluent-avro</module>
+    <module>tests/compatibility/classpaths/flink</module>
     <module>tests/compatibility/classpaths/kafka-connect</module>
     <module>tests/compatibility/classpaths/kafka-tools</module>
     <module>tests/compatibility/classpaths/old-client-2.1</module>

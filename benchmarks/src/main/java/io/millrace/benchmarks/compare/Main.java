@@ -13,6 +13,7 @@ public final class Main {
             case "applications" -> new Applications().run();
             case "idle-partitions" -> new IdlePartitions().run();
             case "beside-kafka" -> new Comparison().run();
+            case "continuous" -> new ContinuousFilter().run();
             case "growth" -> new Growth().run();
             case "failover" -> new Failover().run();
             case "repair" -> new Repair().run();

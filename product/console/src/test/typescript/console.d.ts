@@ -64,7 +64,7 @@ interface SubjectRow { subject: string; topics: string[]; summary: { version: nu
 interface SchemaText { type: string; text: string; problem: string | null; references: (Registration & { name: string })[] }
 interface DiffLine { change: string; oldNumber: number; newNumber: number; text: string }
 interface StoredRecord {
-  partition: number; offset: number; timestamp: number;
+  partition: number; offset: number; timestamp: number; cells?: string[];
   key: Payload | null; value: Payload | null; headers: { key: string; value: Payload | null }[];
 }
 interface Acl {
@@ -98,7 +98,7 @@ interface Reads {
   changes: Rows<Identity & { timeMs: number; kind: string; name: string; change: string }>;
   records: {
     records: StoredRecord[]; at: string; scanned: number; left: number; unavailable: number; filterError: string | null;
-    warning: string | null; window?: number; unreadMs?: number; complete?: boolean;
+    warning: string | null; window?: number; unreadMs?: number; complete?: boolean; columns: string[]; fields: string[];
   };
   subjects: Rows<SubjectRow> & { external: boolean };
   'topic-subjects': Rows<string>;

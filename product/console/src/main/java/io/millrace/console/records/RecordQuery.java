@@ -12,6 +12,7 @@ import io.millrace.protocol.records.BatchMemory;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -36,11 +37,12 @@ final class RecordQuery implements BatchMemory.RecordUse {
     private final TextFilter text;
     private final Optional<RecordFilter> filter;
     private final RecordView records;
+    private final FieldColumns columns;
 
     /**
      * Schemas are kept only for this request, so each one applies the present ACLs.
      *
-     * @throws IllegalArgumentException if the filter or a decoder is invalid
+     * @throws IllegalArgumentException if the filter, a column or a decoder is invalid
      */
     RecordQuery(ConsoleView view, ConsoleRequest request) {
         RecordDecoding decoding = new RecordDecoding(
@@ -50,6 +52,7 @@ final class RecordQuery implements BatchMemory.RecordUse {
         this.text = new TextFilter(request.find("text").orElse(""), decoding);
         this.filter = request.find("filter").map(expression -> RecordFilter.compile(expression, decoding));
         this.records = new RecordView(decoding, request.flag("full") ? FULL_BYTES : PREVIEW_BYTES);
+        this.columns = new FieldColumns(request.find("columns").orElse(""), request.flag("fields"), decoding);
     }
 
     /** @throws java.io.UncheckedIOException if the filter needs a schema that cannot be read */
@@ -58,14 +61,20 @@ final class RecordQuery implements BatchMemory.RecordUse {
             return Optional.empty();
         }
         long bytes = entry.sizeInBytes() + (long) HEADER_OBJECT_BYTES * entry.headers().length;
-        return Optional.of(new Match(entry.timestamp(), entry.offset(), bytes, records.json(partition, entry)));
+        JsonObject json = records.json(partition, entry);
+        List<String> cells = columns.cells(entry);
+        if (!cells.isEmpty()) {
+            json.put("cells", cells);
+            bytes += cells.stream().mapToInt(String::length).sum();
+        }
+        return Optional.of(new Match(entry.timestamp(), entry.offset(), bytes, json));
     }
 
     @Override
     public long heapBytes(long recordBytes, long headerBytes) {
         return SHOWN_COPIES * (Math.min(recordBytes, FULL_BYTES) + headerBytes)
                 + (filter.isPresent() ? FILTERED_COPIES * recordBytes : 0)
-                + (text.isEmpty() ? 0 : FILTERED_COPIES * Math.min(recordBytes, FULL_BYTES));
+                + (text.isEmpty() && !columns.readsRecords() ? 0 : FILTERED_COPIES * Math.min(recordBytes, FULL_BYTES));
     }
 
     private static RecordFields fields(int partition, Record entry) {
@@ -83,6 +92,8 @@ final class RecordQuery implements BatchMemory.RecordUse {
                 .put(
                         "records",
                         matches.stream().sorted(OLDEST_FIRST).map(Match::json).toList())
+                .put("columns", columns.chosen())
+                .put("fields", columns.suggestions())
                 .put("filterError", filter.flatMap(RecordFilter::lastError).orElse(null))
                 .put(
                         "warning",

@@ -38,7 +38,7 @@ export function show(place, ...content) {
  */
 export const table = (rows, columns, ifEmpty) => {
   if (!rows.length) return h('p', { class: 'empty' }, ifEmpty);
-  const all = Object.entries(columns).map(([name, cell]) => ({ name: name.replace('#', ''), cell, kind: name[0] === '#' && 'num' }));
+  const all = Object.entries(columns).map(([name, cell]) => ({ name: name.replace(/^#/, ''), cell, kind: name[0] === '#' && 'num' }));
   return h('div', { class: all.length > 3 ? 'table many-columns' : 'table' }, h('table', {},
     h('thead', {}, h('tr', {}, all.map(column => h('th', { scope: 'col', class: column.kind }, column.name)))),
     h('tbody', {}, rows.map(row => h('tr', {}, all.map(column =>

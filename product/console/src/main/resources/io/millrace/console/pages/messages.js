@@ -12,11 +12,12 @@ const STARTS = { newest: 'Newest', live: 'Live', days: 'Last 2 days', oldest: 'E
 const DECODERS = {
   '': 'Automatic', text: 'Text', json: 'JSON', int32: '32-bit integer', int64: '64-bit integer', uuid: 'UUID', hex: 'Hex',
 };
+const OFFERED_FIELDS_MAX = 500;
 const ORDERED = ['days', 'offset', 'time'];
 
 /** @param {Page} page @returns {Content} */
 export function messages(page) {
-  const list = new RecordList(page.signal);
+  const list = new RecordList(page.signal, offerFields);
   const names = h('datalist', { id: 'topic-names' });
   const topic = h('input', { list: names.id, value: page.name, required: true, autocomplete: 'off', oninput: () => { suggest(); } });
 
@@ -47,16 +48,31 @@ export function messages(page) {
   const order = field('Order', chosen('backwards', { '': 'Oldest first', true: 'Newest first' }));
   const offset = restored('Offset', 'value', { type: 'number' });
   const period = [moment('From', 'since'), moment('To', 'to')];
+  const columns = h('input', {
+    name: 'columns', class: 'mono', spellcheck: 'false', autocomplete: 'off', placeholder: 'value.level, value.message', value: page.query.get('columns'),
+  });
+  const fields = select({ onchange: () => {
+    columns.value = [columns.value.trim(), fields.value].filter(Boolean).join(', ');
+    form.requestSubmit();
+  } }, { '': 'Choose a field' });
   const form = h('form', { class: 'card' },
     h('div', { class: 'row' }, field('Topic', topic, 'grow'), field('Start at', from), offset, period, order,
       restored('Partition', 'partition', { type: 'number', min: 0, placeholder: 'All' }),
       restored('Records', 'limit', { type: 'number', min: 1, max: 500, placeholder: 50 }),
       decoder('Key as', 'keyDecoder'), decoder('Value as', 'valueDecoder')),
+    h('div', { class: 'row stretch' }, field('Columns', columns), field('Add column', fields)),
     h('div', { class: 'row stretch' },
       restored('Search', 'text', { type: 'search', placeholder: 'Text in key, value or headers' }),
       restored('Filter (CEL)', 'filter', { class: 'mono', spellcheck: 'false', placeholder: 'value.total > 100 && key == "a"' }),
       h('button', { class: 'primary' }, 'Read')),
     note('A filter can use key, value, keyText, valueText, headers, time, now, partition and offset.'));
+
+  /** Only appends, so that a live search does not disturb the open list. @param {string[]} paths */
+  function offerFields(paths) {
+    const offered = new Set([...fields.options].map(option => option.value));
+    const added = paths.filter(path => !offered.has(path)).slice(0, OFFERED_FIELDS_MAX - offered.size);
+    fields.append(...added.sort().map(value => h('option', { value }, value)));
+  }
 
   function showFieldsOfStart() {
     offset.hidden = from.value !== 'offset';
@@ -82,6 +98,7 @@ export function messages(page) {
     const query = new URLSearchParams(Object.entries(values).filter(([, value]) => value));
     history.replaceState(null, '', `#/messages/${encodeURIComponent(topic.value)}?${query}`);
     document.body.dataset.address = location.hash;
+    fields.length = 1;
     list.start({ ...values, ...startOf(values), topic: topic.value });
   }
 

@@ -1,6 +1,7 @@
 import { searchRecords } from './api.js';
 import { h, show, bar, button, table } from './dom.js';
 import { number, plural, reason } from './format.js';
+import { showCommands } from './search-commands.js';
 import { details, download, preview, sendAgain } from './record.js';
 import { exactTime, zone } from './time.js';
 
@@ -15,6 +16,8 @@ export class RecordList {
   /** @type {StoredRecord[]} */ #records = [];
   /** Matches of a backward search that are not shown yet, the newest first. @type {StoredRecord[]} */ #held = [];
   /** @type {Set<StoredRecord>} */ #selected = new Set();
+  /** The paths of the fields that are shown as columns. @type {string[]} */ #columns = [];
+  #onFields;
   /** Counts starts and stops, so that late answers are dropped. */
   #run = 0;
   #scanned = 0;
@@ -32,8 +35,9 @@ export class RecordList {
   content = [this.#failure, this.#warning,
     h('div', { class: 'row toolbar' }, this.#status, this.#progress, this.#stop, this.#more, this.#actions), this.#rows, this.#moreBelow];
 
-  /** @param {AbortSignal} signal ends the search */
-  constructor(signal) {
+  /** @param {AbortSignal} signal ends the search @param {(paths: string[]) => void} onFields gets fields of the records found */
+  constructor(signal, onFields) {
+    this.#onFields = onFields;
     this.#pause(false);
     signal.addEventListener('abort', () => this.#pause(false));
   }
@@ -73,8 +77,10 @@ export class RecordList {
     this.#stop.hidden = false;
     try {
       while (run === this.#run) {
-        const answer = await searchRecords({ ...this.#query, limit: live || backwards ? limit : wanted - this.#found });
+        const answer = await searchRecords({ ...this.#query, fields: true, limit: live || backwards ? limit : wanted - this.#found });
         if (run !== this.#run) return;
+        this.#columns = answer.columns;
+        this.#onFields(answer.fields);
         const added = backwards ? this.#release(answer, wanted - this.#found) : answer.records;
         const all = [...this.#records, ...added];
         this.#records = live ? all.sort(newestFirst).slice(0, limit) : all.slice(-ROWS_MAX);
@@ -121,12 +127,16 @@ export class RecordList {
 
   #draw(ifEmpty = '') {
     this.#selected = new Set(this.#records.filter(record => this.#selected.has(record)));
+    /** @type {[string, (record: StoredRecord) => Content][]} */
+    const fields = this.#columns.map((path, index) => [path, record => h('span', { class: 'cell mono' }, record.cells?.[index])]);
+    this.#rows.classList.toggle('with-fields', fields.length > 0);
     show(this.#rows, table(this.#records, {
       Select: record => this.#checkbox(record),
       [`Time (${zone()})`]: record => exactTime(record.timestamp),
       '#Partition': record => record.partition,
       '#Offset': record => record.offset,
       Key: record => preview(record.key),
+      ...Object.fromEntries(fields),
       Value: record => h('button', { class: 'record', onclick: () => this.#report(details(this.#query, record)) }, preview(record.value)),
     }, ifEmpty));
     this.#drawActions();
@@ -147,7 +157,7 @@ export class RecordList {
     show(this.#actions, records.length > 0 && [
       button(`Send ${number(records.length)} again`, () => sendAgain(this.#query.topic, records), 'small'),
       button('Download', () => this.#report(download(this.#query, records)), 'small'),
-    ]);
+    ], button('Copy as command', () => showCommands(this.#query, this.#columns), 'small'));
   }
 
   /** @param {Promise<void>} action */

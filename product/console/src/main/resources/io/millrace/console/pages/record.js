@@ -80,7 +80,7 @@ export async function download(query, listed) {
 }
 
 /** The produce command of earlier versions does not recognise a download that has these fields. @param {string} name @param {unknown} value */
-const saved = (name, value) => ['schema', 'problem', 'decodedCut'].includes(name) ? undefined : value;
+const saved = (name, value) => ['schema', 'problem', 'decodedCut', 'cells'].includes(name) ? undefined : value;
 
 /** @param {string} topic @param {StoredRecord[]} records */
 function save(topic, records) {

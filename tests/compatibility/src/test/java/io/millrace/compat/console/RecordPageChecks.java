@@ -151,6 +151,44 @@ abstract class RecordPageChecks {
         browser.awaitText("delete");
     }
 
+    @Test
+    void showsFieldsBeyondThePreviewAsColumnsAndCopiesTheSearchAsCommands() throws Exception {
+        String topic = clients.createTopic("changes", 1);
+        try (var producer = clients.producer()) {
+            for (String name : List.of("it's $HOME", "other")) {
+                var change = new ProducerRecord<>(
+                        topic,
+                        "key",
+                        "{\"schema\":\"" + "s".repeat(3_000) + "\",\"payload\":{\"row.id\":9007199254740993,\"name\":\""
+                                + name + "\"}}");
+                change.headers().add("trace", new byte[] {'t'});
+                producer.send(change).get();
+            }
+        }
+        browser.open(address + "#/messages/" + topic + "?columns=value.payload.name,headers.trace&text=payload");
+        browser.enter("Filter (CEL)", "value.payload.name.startsWith(\"it's $H\") && offset >= 0");
+        browser.press("Read");
+        browser.awaitText("1 found, 2 read");
+        browser.enter("Add column", "value.payload.\"row.id\"");
+        browser.awaitText("9007199254740993");
+        assertThat(browser.evaluate("location.hash").asText()).contains("row.id");
+
+        browser.press("Copy as command");
+        for (int index = 0; index < 2; index++) {
+            String command = browser.evaluate("document.querySelectorAll('dialog pre')[" + index + "].textContent")
+                    .asText();
+            assertThat(ForkedCommand.of(
+                                    "bash", "-c", "./" + command + " --timeout 60 --bootstrap " + broker.bootstrap())
+                            .directory(Checkout.root())
+                            .run()
+                            .assertSucceeded()
+                            .out())
+                    .contains("it's $HOME", "9007199254740993")
+                    .doesNotContain("other");
+        }
+        browser.press("Close");
+    }
+
     private String values() {
         return browser.evaluate(
                         "[...document.querySelectorAll('button.record')].map(cell => cell.innerText.trim()).join()")

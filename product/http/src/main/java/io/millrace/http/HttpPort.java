@@ -53,11 +53,7 @@ public final class HttpPort implements AutoCloseable {
 
     /** @param name of the threads */
     public HttpPort(String name, InetSocketAddress address) {
-        this(name, address, HttpLimits.of(address));
-    }
-
-    HttpPort(String name, InetSocketAddress address, HttpLimits limits) {
-        this(name, address, limits, 1, ConnectionBudget.none());
+        this(name, address, HttpLimits.of(address), 1, ConnectionBudget.none());
     }
 
     public HttpPort(

@@ -64,7 +64,7 @@ public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
      */
     public Optional<String> rejection(Sender sender, boolean data, boolean change) {
         return rejectionOfSender(sender, data, false)
-                .or(() -> change && !mediaType(sender).equals("application/json")
+                .or(() -> change && !mediaType(sender.contentType()).equals("application/json")
                         ? Optional.of("Changes need the header Content-Type: application/json")
                         : Optional.empty());
     }
@@ -81,8 +81,7 @@ public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
     }
 
     /** The content type in lower case, without parameters; empty if there is none. */
-    public static String mediaType(Sender sender) {
-        String type = sender.contentType();
+    public static String mediaType(@Nullable String type) {
         return type == null ? "" : type.split(";", 2)[0].trim().toLowerCase(Locale.ROOT);
     }
 

@@ -75,7 +75,7 @@ class HttpPortTest {
     }
 
     private void listen(HttpLimits limits, @Nullable ListenerTls tls) throws IOException {
-        HttpPort port = new HttpPort("test", address, limits);
+        HttpPort port = new HttpPort("test", address, limits, 2, new ConnectionBudget(50 << 10, _ -> 1));
         opened.add(port);
         address = port.listen(tls, routes::answer);
     }
@@ -374,6 +374,21 @@ class HttpPortTest {
         assertThat(calls.poll(300, TimeUnit.MILLISECONDS)).isNull();
         later.complete(new HttpAnswer(204));
         assertThat(third.rest()).contains(" 204 ", "Connection: close");
+    }
+
+    @Test
+    void countsParkedRequestsForTheBudgetInsteadOfThePort() throws Exception {
+        RawHttpClient first = open(new HttpLimits(1, MB, 600_000)).get("/later");
+        HttpCall left = calls.take();
+        left.park();
+        connect().get("/later");
+        calls.take().park();
+        connect().get("/later");
+        HttpCall third = calls.take();
+        assertThatThrownBy(third::park).hasMessageContaining("too many streams");
+        first.close();
+        left.abandoned().get();
+        assertThat(third.abandoned()).isNotDone();
     }
 
     @Test

@@ -6,6 +6,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.security.acl.ClientAccess;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
@@ -15,6 +16,7 @@ import java.util.function.ToIntFunction;
  * @param asBroker sends requests with the rights of the broker itself
  * @param registry reaches the cluster's schema registry as a user
  * @param messageBytesMax finds {@code max.message.bytes} of a topic
+ * @param createsTopics finds {@code auto.create.topics.enable}
  */
 public record RestSources(
         UserRequests.Broker broker,
@@ -23,4 +25,5 @@ public record RestSources(
         LeaderLogs leaders,
         Function<ClientAccess, RegistryTransport> registry,
         ToIntFunction<String> messageBytesMax,
+        BooleanSupplier createsTopics,
         RestSettings settings) {}

@@ -12,6 +12,7 @@ import io.millrace.http.HttpLogins;
 import io.millrace.http.HttpPort;
 import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
+import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.network.user.QuotaWaits;
 import io.millrace.network.user.UserRequests;
 import io.millrace.registry.http.RegistryService;
@@ -84,6 +85,9 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
                         .settings(metadata.log().image(), topic)
                         .log()
                         .maxMessageBytes(),
+                () -> metadata.config()
+                        .brokerValues(metadata.log().image())
+                        .bool(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE),
                 config.rest()));
         int descriptors = storage.descriptors();
         // Streams leave a sixteenth of the descriptors to other clients.

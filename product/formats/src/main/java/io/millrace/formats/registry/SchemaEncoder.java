@@ -62,11 +62,16 @@ public final class SchemaEncoder {
      */
     public static SchemaEncoder of(RegistryClient client, String subject, int version, @Nullable String message)
             throws IOException, InvalidSchemaException, SchemaMismatchException {
-        VersionedSchema found = client.version(subject, version, false);
+        return of(client, client.version(subject, version, false), message);
+    }
+
+    /** The same for a schema that the caller has found already. */
+    public static SchemaEncoder of(RegistryClient client, VersionedSchema found, @Nullable String message)
+            throws IOException, InvalidSchemaException, SchemaMismatchException {
         ParsedSchema schema = SchemaParser.parse(client.withImports(found.source()));
         if (message != null && schema.type() != SchemaType.PROTOBUF) {
             throw new SchemaMismatchException("Only Protobuf has messages to choose from, but the format of subject '"
-                    + subject + "' is " + schema.type().label());
+                    + found.subject() + "' is " + schema.type().label());
         }
         return new SchemaEncoder(found, schema, message);
     }

@@ -95,7 +95,7 @@ public final class RegistryService implements HttpRoutes.Handler {
         if (rejection.isPresent()) {
             return CompletableFuture.failedFuture(new HttpRefusalException(403, rejection.get()));
         }
-        String type = RequestGuard.mediaType(sender);
+        String type = RequestGuard.mediaType(sender.contentType());
         if (call.method().equals("POST") && FORM_TYPES.contains(type)) {
             return CompletableFuture.failedFuture(new HttpRefusalException(
                     415, "The content type " + type + " is not supported. Send the header Content-Type: " + JSON));

@@ -7,8 +7,14 @@ import io.millrace.http.RequestGuard;
 import io.millrace.rest.RestRoute;
 import io.millrace.rest.RestService;
 import io.millrace.rest.RestSources;
+import io.millrace.rest.otlp.OtlpLogsRequest;
 import io.millrace.rest.poll.RecordWatch;
+import io.millrace.rest.produce.RecordIntake;
+import io.millrace.rest.produce.SchemaEncoders;
+import io.millrace.rest.proxy.ProxyV2Request;
+import io.millrace.rest.proxy.ProxyV3Request;
 import io.millrace.rest.read.ReadRoutes;
+import io.millrace.rest.send.SendRequest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -45,6 +51,12 @@ public final class RouteTable {
     /** Each route below {@code /v1} needs an entry in {@code openapi.json}. */
     public synchronized List<RestRoute> routes() {
         if (routes.isEmpty()) {
+            var intake = new RecordIntake();
+            var schemas = new SchemaEncoders();
+            routes.add(SendRequest.route(intake, schemas));
+            routes.add(OtlpLogsRequest.route(intake));
+            routes.addAll(ProxyV2Request.routes(intake, schemas));
+            routes.add(ProxyV3Request.route(intake, schemas));
             routes.add(new RestRoute("GET", "/v1/openapi.json", Set.of(), call -> call.blocking(RouteTable::openApi)));
             var watch = new RecordWatch(sources);
             routes.addAll(ReadRoutes.create(watch));

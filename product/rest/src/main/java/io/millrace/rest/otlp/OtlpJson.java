@@ -1,0 +1,134 @@
+package io.millrace.rest.otlp;
+
+import com.fasterxml.jackson.core.JacksonException;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.google.common.primitives.Longs;
+import io.millrace.rest.RestException;
+import io.millrace.rest.produce.JsonSlice;
+import java.io.ByteArrayOutputStream;
+import java.io.CharConversionException;
+import java.io.IOException;
+import java.util.Base64;
+import java.util.HexFormat;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.shaded.com.google.protobuf.CodedOutputStream;
+import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
+import org.apache.kafka.shaded.com.google.protobuf.Descriptors.FieldDescriptor;
+import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
+import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogRecord;
+import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogsData;
+import org.jspecify.annotations.Nullable;
+
+/** Converts OTLP's JSON to Protobuf, without a tree. Unlike Protobuf's own JSON it has ids in hexadecimal. Unknown fields are ignored. */
+final class OtlpJson {
+    /** Protobuf's parser has the same limit. */
+    private static final int DEPTH_MAX = 100;
+
+    private static final int BUFFER_BYTES = 32;
+
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .streamReadConstraints(
+                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+            .build();
+
+    private OtlpJson() {}
+
+    static byte[] toProtobuf(byte[] body) throws IOException {
+        try (JsonParser json = FACTORY.createParser(body)) {
+            try {
+                json.nextToken();
+                byte[] logs = message(json, LogsData.getDescriptor());
+                require(json.nextToken() == null, "the end of the body");
+                return logs;
+            } catch (IllegalArgumentException e) {
+                throw new RestException(
+                        400, "Invalid OTLP at '" + json.getParsingContext().pathAsPointer() + "': " + e.getMessage());
+            }
+        } catch (JacksonException e) {
+            throw JsonSlice.malformed(e);
+        } catch (CharConversionException _) {
+            throw new RestException(400, "The body is not JSON in UTF-8");
+        }
+    }
+
+    private static void require(boolean holds, String expected) {
+        if (!holds) {
+            throw new IllegalArgumentException("expected " + expected);
+        }
+    }
+
+    private static byte[] message(JsonParser json, Descriptor type) throws IOException {
+        require(json.isExpectedStartObjectToken(), "an object");
+        var bytes = new ByteArrayOutputStream();
+        var out = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
+        while (json.nextValue() != JsonToken.END_OBJECT) {
+            FieldDescriptor field = field(type, json.currentName());
+            if (json.hasToken(JsonToken.VALUE_STRING)
+                    && type.equals(LogRecord.getDescriptor())
+                    && json.currentName().equals("eventName")) {
+                out.writeString(LogEntryJson.EVENT_NAME_FIELD, json.getText());
+            } else if (field == null || json.hasToken(JsonToken.VALUE_NULL)) {
+                json.skipChildren();
+            } else if (field.isRepeated()) {
+                require(json.isExpectedStartArrayToken(), "an array");
+                while (json.nextToken() != JsonToken.END_ARRAY) {
+                    value(json, field, out);
+                }
+            } else {
+                value(json, field, out);
+            }
+        }
+        out.flush();
+        return bytes.toByteArray();
+    }
+
+    private static @Nullable FieldDescriptor field(Descriptor type, String name) {
+        for (FieldDescriptor field : type.getFields()) {
+            if (field.getJsonName().equals(name) || field.getName().equals(name)) {
+                return field;
+            }
+        }
+        return null;
+    }
+
+    private static void value(JsonParser json, FieldDescriptor field, CodedOutputStream out) throws IOException {
+        int number = field.getNumber();
+        if (field.getType() == FieldDescriptor.Type.MESSAGE) {
+            out.writeByteArray(number, message(json, field.getMessageType()));
+            return;
+        }
+        require(json.currentToken().isScalarValue(), "a single value");
+        String text = json.getText();
+        switch (field.getType()) {
+            case STRING -> out.writeByteArray(number, Utils.utf8(text));
+            case BOOL -> out.writeBool(number, json.getBooleanValue());
+            case DOUBLE -> out.writeDouble(number, Double.parseDouble(text));
+            case FIXED32 -> out.writeFixed32(number, Integer.parseUnsignedInt(text));
+            case FIXED64 -> out.writeFixed64(number, Long.parseUnsignedLong(text));
+            case BYTES ->
+                out.writeByteArray(
+                        number,
+                        field.getName().endsWith("_id")
+                                ? HexFormat.of().parseHex(text)
+                                : Base64.getDecoder()
+                                        .decode(text.replace('-', '+').replace('_', '/')));
+            case ENUM -> {
+                var named = field.getEnumType().findValueByName(text);
+                out.writeEnum(number, named == null ? Integer.parseInt(text) : named.getNumber());
+            }
+            default -> integer(text, field, out);
+        }
+    }
+
+    /** JavaScript's exporter sends every whole number as an integer, also 1e+30. */
+    private static void integer(String text, FieldDescriptor field, CodedOutputStream out) throws IOException {
+        if (Longs.tryParse(text) == null && field.getContainingType().equals(AnyValue.getDescriptor())) {
+            out.writeDouble(AnyValue.DOUBLE_VALUE_FIELD_NUMBER, Double.parseDouble(text));
+        } else {
+            out.writeInt64(field.getNumber(), Long.parseLong(text));
+        }
+    }
+}

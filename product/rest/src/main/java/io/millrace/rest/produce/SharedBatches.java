@@ -1,0 +1,299 @@
+package io.millrace.rest.produce;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.ForwardedUser;
+import io.millrace.rest.RestException;
+import io.millrace.rest.produce.RequestWrite.Part;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
+import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
+import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
+import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+
+/**
+ * Joins the records of concurrent requests of one user into batches, sends them to the leaders, and retries while a leader moves. Records
+ * wait for no timer: only for the end of the event loop's round, or for an earlier batch of their partition. Owned by one event loop.
+ */
+final class SharedBatches {
+    /** The first flexible version. It has topic names, and the errors of single records. */
+    private static final short VERSION = 9;
+
+    private static final int IN_FLIGHT_MAX = 2;
+    private static final int REQUEST_BYTES_MAX = 1 << 20;
+    private static final int RETRY_MS = 100;
+    private static final int FENCING_CHECK_MS = 500;
+
+    private final ScheduledExecutorService eventLoop;
+    private final Supplier<ClusterImage> image;
+    private final Map<Target, PartitionQueue> queues = new HashMap<>();
+    private Set<PartitionQueue> ready = new LinkedHashSet<>();
+    private long cohorts;
+
+    /** @param id of a partition, or of a leader */
+    private record Target(ForwardedUser user, Uuid topic, int id) {}
+
+    private record Batch(PartitionQueue queue, List<Part> parts, int bytes) {
+        RequestWrite first() {
+            return parts.getFirst().request();
+        }
+    }
+
+    private static final class PartitionQueue {
+        private final Target target;
+        private final Queue<Part> waiting = new ArrayDeque<>();
+        private int inFlight;
+
+        PartitionQueue(Target target) {
+            this.target = target;
+        }
+
+        Batch take() {
+            Part first = waiting.element();
+            List<Part> parts = new ArrayList<>();
+            int bytes = 0;
+            do {
+                parts.add(waiting.remove());
+                bytes += parts.getLast().nextBytes;
+            } while (!waiting.isEmpty()
+                    && waiting.element().cohort == first.cohort
+                    && bytes + waiting.element().nextBytes <= first.request().batchBytesMax);
+            inFlight++;
+            return new Batch(this, parts, bytes);
+        }
+    }
+
+    SharedBatches(ScheduledExecutorService eventLoop, Supplier<ClusterImage> image) {
+        this.eventLoop = eventLoop;
+        this.image = image;
+    }
+
+    void add(Part part) {
+        part.prepare();
+        PartitionQueue queue = queues.computeIfAbsent(
+                new Target(part.request().user, part.request().topic.id(), part.partition), PartitionQueue::new);
+        queue.waiting.add(part);
+        schedule(queue);
+    }
+
+    private void schedule(PartitionQueue queue) {
+        if (!queue.waiting.isEmpty() && queue.inFlight < IN_FLIGHT_MAX && ready.add(queue) && ready.size() == 1) {
+            eventLoop.execute(this::flush);
+        }
+    }
+
+    private void flush() {
+        Set<PartitionQueue> flushed = ready;
+        ready = new LinkedHashSet<>();
+        Map<Target, List<Batch>> byLeader = new HashMap<>();
+        for (PartitionQueue queue : flushed) {
+            Target partition = queue.target;
+            Batch batch = queue.take();
+            schedule(queue);
+            RequestWrite request = batch.first();
+            TopicImage topic = image.get().topics().get(request.topic.name());
+            if (topic == null || !topic.id().equals(partition.topic())) {
+                end(
+                        batch,
+                        part -> part.fail(new RestException(
+                                503, "The topic " + request.topic.name() + " has just been deleted")));
+            } else if (request.isExpired()) {
+                retry(batch, "Earlier records are not acknowledged yet.");
+            } else if (topic.partitions().get(partition.id()).leader() < 0) {
+                retry(batch, "It has no leader.");
+            } else {
+                int leader = topic.partitions().get(partition.id()).leader();
+                byLeader.computeIfAbsent(new Target(partition.user(), topic.id(), leader), _ -> new ArrayList<>())
+                        .add(batch);
+            }
+        }
+        byLeader.forEach((leader, batches) -> sendAll(leader.id(), batches));
+    }
+
+    private void sendAll(int leader, List<Batch> batches) {
+        int start = 0;
+        int bytes = 0;
+        for (int end = 1; end <= batches.size(); end++) {
+            bytes += batches.get(end - 1).bytes();
+            if (end == batches.size() || bytes + batches.get(end).bytes() > REQUEST_BYTES_MAX) {
+                send(leader, batches.subList(start, end));
+                start = end;
+                bytes = 0;
+            }
+        }
+    }
+
+    private void send(int leader, List<Batch> batches) {
+        CompletableFuture<Map<Integer, PartitionProduceResponse>> response = completedFuture(
+                        batches.getFirst().first().requests)
+                .thenCompose(requests ->
+                        requests.send(leader, ApiKeys.PRODUCE, VERSION, request(batches), new ProduceResponseData()))
+                .thenApply(data -> data.responses().iterator().next().partitionResponses().stream()
+                        .collect(Collectors.toMap(PartitionProduceResponse::index, each -> each)));
+        var watch = eventLoop.scheduleWithFixedDelay(
+                () -> failIfFenced(leader, response), FENCING_CHECK_MS, FENCING_CHECK_MS, TimeUnit.MILLISECONDS);
+        var _ = response.whenCompleteAsync(
+                (results, failure) -> {
+                    watch.cancel(false);
+                    for (Batch batch : batches) {
+                        if (failure == null) {
+                            answered(
+                                    batch,
+                                    Objects.requireNonNull(
+                                            results.get(batch.queue().target.id())));
+                        } else {
+                            failed(batch, RestException.of(failure));
+                        }
+                    }
+                },
+                eventLoop);
+    }
+
+    /** A leader that has lost its power or network does not close its connections. */
+    private void failIfFenced(int leader, CompletableFuture<?> response) {
+        BrokerRegistration broker = image.get().brokers().get(leader);
+        if (broker == null || broker.fenced()) {
+            response.completeExceptionally(new IOException("Broker " + leader + " is fenced."));
+        }
+    }
+
+    private static ProduceRequestData request(List<Batch> batches) {
+        var topic =
+                new TopicProduceData().setName(batches.getFirst().first().topic.name());
+        for (Batch batch : batches) {
+            var buffer = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD + batch.bytes());
+            try (MemoryRecordsBuilder builder =
+                    MemoryRecords.builder(buffer, Compression.NONE, TimestampType.CREATE_TIME, 0)) {
+                batch.parts().forEach(part -> part.next.forEach(entry -> builder.append(entry.content)));
+                topic.partitionData()
+                        .add(new PartitionProduceData()
+                                .setIndex(batch.queue().target.id())
+                                .setRecords(builder.build()));
+            }
+        }
+        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(RequestWrite.TIMEOUT_MS);
+        request.topicData().add(topic);
+        return request;
+    }
+
+    private void answered(Batch batch, PartitionProduceResponse result) {
+        Errors error = Errors.forCode(result.errorCode());
+        String message = Objects.requireNonNullElse(result.errorMessage(), error.message());
+        if (error == Errors.NONE) {
+            long[] offset = {result.baseOffset()};
+            end(batch, part -> {
+                long first = offset[0];
+                offset[0] += part.next.size();
+                if (part.acknowledge(first, result.logAppendTimeMs())) {
+                    add(part);
+                }
+            });
+        } else if (!result.recordErrors().isEmpty()) {
+            rejectInvalid(batch, result.recordErrors());
+        } else if (error == Errors.REQUEST_TIMED_OUT || error == Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
+            end(
+                    batch,
+                    part -> part.fail(
+                            unavailable(part, message))); // the leader has the batch, so a retry would repeat it
+        } else {
+            failed(batch, RestException.of(error.exception(message)));
+        }
+    }
+
+    private void failed(Batch batch, RestException failure) {
+        if (failure.status() == 503) {
+            retry(batch, failure.getMessage());
+        } else if (batch.parts().size() > 1 && (failure.status() == 413 || failure.status() == 422)) {
+            end(batch, part -> addToCohort(part, ++cohorts));
+        } else {
+            end(batch, part -> part.fail(failure));
+        }
+    }
+
+    /** The other parts go again without newer ones, whose invalid records could otherwise delay them for ever. */
+    private void rejectInvalid(Batch batch, List<BatchIndexAndErrorMessage> errors) {
+        long cohort = ++cohorts;
+        NavigableMap<Integer, String> byIndex = new TreeMap<>();
+        errors.forEach(error -> byIndex.put(error.batchIndex(), error.batchIndexErrorMessage()));
+        int[] nextIndex = {0};
+        end(batch, part -> {
+            int first = nextIndex[0];
+            nextIndex[0] += part.next.size();
+            var error = byIndex.ceilingEntry(first);
+            if (error == null || error.getKey() >= nextIndex[0]) {
+                addToCohort(part, cohort);
+            } else {
+                part.fail(new RestException(
+                        422,
+                        part.request().name(part.next.get(error.getKey() - first)) + " is rejected: "
+                                + error.getValue()));
+            }
+        });
+    }
+
+    private void addToCohort(Part part, long cohort) {
+        part.cohort = cohort;
+        add(part);
+    }
+
+    private void retry(Batch batch, String reason) {
+        var _ = eventLoop.schedule(
+                () -> end(batch, part -> {
+                    if (part.request().mayRetry()) {
+                        add(part);
+                    } else {
+                        part.fail(unavailable(part, reason));
+                    }
+                }),
+                RETRY_MS,
+                TimeUnit.MILLISECONDS);
+    }
+
+    private static RestException unavailable(Part part, String reason) {
+        return new RestException(
+                503,
+                "Partition " + part.partition + " of " + part.request().topic.name()
+                        + " has not acknowledged the records. Sending them again can duplicate them. Cause: " + reason);
+    }
+
+    /** Frees the place of a batch, after each of its parts has ended or is queued again. */
+    private void end(Batch batch, Consumer<Part> next) {
+        batch.parts().forEach(next);
+        PartitionQueue queue = batch.queue();
+        if (--queue.inFlight == 0 && queue.waiting.isEmpty()) {
+            queues.remove(queue.target);
+        }
+        schedule(queue);
+    }
+}

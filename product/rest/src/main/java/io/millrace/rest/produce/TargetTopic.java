@@ -1,0 +1,64 @@
+package io.millrace.rest.produce;
+
+import io.millrace.broker.api.CommandResults;
+import io.millrace.metadata.TopicImage;
+import io.millrace.rest.RestCall;
+import io.millrace.rest.RestException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Finds the topic of a request, or has it created under the same conditions as for a Kafka producer. */
+record TargetTopic(RestCall call, String name) {
+    private static final int POLL_MS = 20;
+    private static final int POLLS_MAX = 1_000;
+
+    /** Another broker may have created the topic a moment ago. */
+    CompletableFuture<TopicImage> find() {
+        return knownOr(
+                () -> CommandResults.latestImage(call.sources().metadata()).thenCompose(_ -> knownOr(this::create)));
+    }
+
+    private CompletableFuture<TopicImage> knownOr(Supplier<CompletableFuture<TopicImage>> otherwise) {
+        return call.image().topic(name).map(CompletableFuture::completedFuture).orElseGet(otherwise);
+    }
+
+    private CompletableFuture<TopicImage> create() {
+        if (!call.sources().createsTopics().getAsBoolean()) {
+            throw RestCall.unknownTopic(name);
+        }
+        var request = new MetadataRequestData()
+                .setAllowAutoTopicCreation(true)
+                .setTopics(List.of(new MetadataRequestData.MetadataRequestTopic().setName(name)));
+        return call.requests()
+                .sendLatest(call.sources().broker().id(), request, new MetadataResponseData())
+                .thenCompose(response -> {
+                    if (response.topics().find(name).errorCode() == Errors.TOPIC_AUTHORIZATION_FAILED.code()) {
+                        throw RestCall.unknownTopic(name);
+                    }
+                    var created = new CompletableFuture<TopicImage>();
+                    poll(created, POLLS_MAX);
+                    return created;
+                });
+    }
+
+    private void poll(CompletableFuture<TopicImage> created, int pollsLeft) {
+        Optional<TopicImage> topic = call.image().topic(name);
+        if (topic.isPresent()) {
+            created.complete(topic.get());
+        } else if (pollsLeft == 0) {
+            created.completeExceptionally(new RestException(
+                    503,
+                    "The topic " + name + " cannot be created now. To see why, run: millrace topic create " + name));
+        } else {
+            var _ = call.http()
+                    .eventLoop()
+                    .schedule(() -> poll(created, pollsLeft - 1), POLL_MS, TimeUnit.MILLISECONDS);
+        }
+    }
+}

@@ -15,6 +15,8 @@ public final class Main {
             case "beside-kafka" -> new Comparison().run();
             case "continuous" -> new ContinuousFilter().run();
             case "growth" -> new Growth().run();
+            case "http" -> new HttpSending().run();
+case "growth" -> new Growth().run();
             case "failover" -> new Failover().run();
             case "repair" -> new Repair().run();
             case "tiered" -> new Tiered().run();

@@ -55,6 +55,10 @@ console:
   # The https address of the web console behind your Ingress, with its path if it has one. Needs tls.secretName.
   publicUrl: ''
 
+http:
+  # Serves the HTTP API on port 8082 of the service, with the TLS and the users of the brokers.
+  enabled: false
+
 schemaRegistry:
   # Serves the schema registry on port 8081 of the service, with the TLS and the users of the brokers.
   enabled: false

@@ -58,6 +58,9 @@ spec:
         {{- if (.Values.schemaRegistry).enabled }}
         - {name: registry, containerPort: 8081}
         {{- end }}
+        {{- if (.Values.http).enabled }}
+        - {name: rest, containerPort: 8082}
+        {{- end }}
         {{- if (.Values.console).publicUrl }}
         - {name: console, containerPort: 9080}
         {{- end }}

@@ -13,6 +13,9 @@ console.public.url={{ . }}
 {{- if (.Values.schemaRegistry).enabled }}
 schema.registry.listen=0.0.0.0:8081
 {{- end }}
+{{- if (.Values.http).enabled }}
+http.listen=0.0.0.0:8082
+{{- end }}
 metrics.listen=0.0.0.0:9464
 # Probes and Prometheus read that port without TLS.
 insecure=true

@@ -12,6 +12,9 @@ spec:
     {{- if (.Values.schemaRegistry).enabled }}
     - {name: registry, port: 8081}
     {{- end }}
+    {{- if (.Values.http).enabled }}
+    - {name: rest, port: 8082}
+    {{- end }}
 ---
 apiVersion: v1
 kind: Service

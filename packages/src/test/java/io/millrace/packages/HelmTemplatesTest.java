@@ -45,13 +45,13 @@ class HelmTemplatesTest {
     }
 
     @Test
-    void servesTheSchemaRegistryOnlyIfEnabled() throws Exception {
-        RenderedChart enabled = render("--set", "schemaRegistry.enabled=true");
+    void servesTheSchemaRegistryAndTheHttpApiOnlyIfEnabled() throws Exception {
+        RenderedChart enabled = render("--set", "schemaRegistry.enabled=true,http.enabled=true");
 
         assertThat(enabled.find("Service", "millrace").at("/spec/ports/1/port").asInt())
                 .isEqualTo(8081);
-        assertThat(enabled.objects().toString()).contains("schema.registry.listen=0.0.0.0:8081");
-        assertThat(render().objects().toString()).doesNotContain("schema.registry.listen");
+        assertThat(enabled.objects().toString()).contains("schema.registry.listen=0.0.0.0:8081", "http.listen=0.0.0.0:8082");
+        assertThat(render().objects().toString()).doesNotContain("schema.registry.listen", "http.listen");
     }
 
     @Test

@@ -13,13 +13,16 @@ has_s3_servers() { command -v minio >/dev/null && command -v weed >/dev/null; }
 # SchemaClientsIT looks for the Python in this place.
 has_schema_tools() { [ -x target/tools/python/bin/python ] && [ -x target/tools/python/bin/ruff ] && [ -x target/tools/python/bin/biome ]; }
 
+# HttpSenders looks for them in this place.
+has_http_senders() { [ -x target/tools/senders/usr/sbin/syslog-ng ]; }
+
 # The tests of the packages install and run them in namespaces of their own, which only root can create.
 can_test_packages() { command -v dpkg-deb >/dev/null && unshare --mount --net --pid --fork true 2>/dev/null; }
 
 # Prints the Debian packages of the programs that are missing.
 missing_packages() {
   local each
-  for each in kcat:kcat node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl openssl:openssl; do
+  for each in kcat:kcat node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl wrk:wrk openssl:openssl; do
     command -v "${each%:*}" >/dev/null || echo "${each#*:}"
   done
   for each in confluent_kafka:confluent-kafka kafka:kafka snappy:snappy lz4.frame:lz4 zstandard:zstandard; do
@@ -57,12 +60,24 @@ install_debian_packages() (
     for package in "$@"; do apt-get install -y -q --no-install-recommends "$package"; done
 )
 
+# Unpacks syslog-ng and Alertmanager into a directory, with the libraries that the machine lacks. Installing syslog-ng would remove rsyslog.
+unpack_http_senders() (
+  local packages=(syslog-ng-core syslog-ng-mod-http prometheus-alertmanager) libraries file
+  apt-cache show "${packages[@]}" >/dev/null || apt-get update -q
+  mapfile -t libraries < <(apt-get install -s --no-install-recommends "${packages[@]}" | awk '$1 == "Inst" && $2 ~ /^lib/ { print $2 }')
+  mkdir -p "$1" && cd "$1" && apt-get download "${packages[@]}" "${libraries[@]}" || exit
+  for file in *.deb; do dpkg -x "$file" . && rm "$file"; done
+)
+
 # Installs what is missing, if it can: Debian packages on the machine, Node, Helm, S3 servers, a Python and linters in target/tools. Takes the directory for the logs.
 install_tools() {
   local missing tools=$PWD/target/tools
   mapfile -t missing < <(missing_packages)
   if [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] && may_install "on this machine, with apt-get: ${missing[*]}"; then
     install_debian_packages "${missing[@]}" >"$1/apt.log" 2>&1 </dev/null
+  fi
+  if ! has_http_senders && command -v apt-get >/dev/null && may_install 'syslog-ng and Alertmanager from Debian, in target/tools'; then
+    unpack_http_senders "$tools/senders" >"$1/senders.log" 2>&1 </dev/null
   fi
   PATH=$tools/node/bin:$PATH:$tools/helm/bin:$tools/s3/bin:$tools/actionlint/bin
   command -v micromamba >/dev/null || return 0
@@ -89,6 +104,7 @@ install_tools() {
 tests_without_tools() {
   missing_packages | sed 's/.*/tests with &. Install it: apt install &/'
   has_node || echo 'tests with Node. Install Node 22.22 or newer, with npm'
+  has_http_senders || echo 'tests with syslog-ng and Alertmanager. They need apt-get'
   has_s3_servers || echo 'tests with S3 servers. Install MinIO (minio) and SeaweedFS (weed)'
   has_schema_tools || echo 'tests with clients of the schema registry, and the linters of scripts. Install micromamba'
   command -v actionlint >/dev/null || echo 'the check of the GitHub workflow. Install actionlint'

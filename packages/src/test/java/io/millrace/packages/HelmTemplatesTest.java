@@ -50,7 +50,8 @@ class HelmTemplatesTest {
 
         assertThat(enabled.find("Service", "millrace").at("/spec/ports/1/port").asInt())
                 .isEqualTo(8081);
-        assertThat(enabled.objects().toString()).contains("schema.registry.listen=0.0.0.0:8081", "http.listen=0.0.0.0:8082");
+        assertThat(enabled.objects().toString())
+                .contains("schema.registry.listen=0.0.0.0:8081", "http.listen=0.0.0.0:8082");
         assertThat(render().objects().toString()).doesNotContain("schema.registry.listen", "http.listen");
     }
 

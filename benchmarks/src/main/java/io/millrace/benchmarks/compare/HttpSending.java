@@ -1,12 +1,12 @@
 package io.millrace.benchmarks.compare;
 
-import java.time.Duration;
+import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import org.HdrHistogram.Recorder;
-import java.nio.file.Path;
-import java.net.InetAddress;
-import java.io.IOException;
 
 /** Measures sending over HTTP with wrk: single records beside a server that only answers 200, and NDJSON beside the Kafka port. */
 final class HttpSending {
@@ -16,7 +16,8 @@ final class HttpSending {
     private static final int RECORD_BYTES = 1024;
     private static final int LINES = 100;
 
-    private final ResultTable results = new ResultTable(List.of(HTTP, REFERENCE), List.of(new ResultTable.Ratio(HTTP, REFERENCE)));
+    private final ResultTable results =
+            new ResultTable(List.of(HTTP, REFERENCE), List.of(new ResultTable.Ratio(HTTP, REFERENCE)));
     private final Path files = Options.path("clone").resolve("benchmarks/http");
     private final int httpPort = Options.number("port") + BrokerProgram.PORTS;
     private final int nettyPort = httpPort + 1;
@@ -24,11 +25,18 @@ final class HttpSending {
     ResultTable run() throws Exception {
         MeasuredCluster.requireFree(httpPort);
         MeasuredCluster.requireFree(nettyPort);
-        try (var cluster = new MeasuredCluster(BrokerProgram.millrace(false).with("http.listen=" + httpPort + "\n"), Options.number("port"), 1);
-             var netty = new ServerProcesses(Options.path("data"), "netty")) {
+        try (var cluster = new MeasuredCluster(
+                        BrokerProgram.millrace(false).with("http.listen=" + httpPort + "\n"),
+                        Options.number("port"),
+                        1);
+                var netty = new ServerProcesses(Options.path("data"), "netty")) {
             cluster.start();
-            netty.start(List.of(ServerProcesses.jdkTool("java"), "-cp", Options.path("clone") + "/packages/distribution/target/millrace/lib/*",
-                files.resolve("AnswerOk.java").toString(), Integer.toString(nettyPort)));
+            netty.start(List.of(
+                    ServerProcesses.jdkTool("java"),
+                    "-cp",
+                    Options.path("clone") + "/packages/distribution/target/millrace/lib/*",
+                    files.resolve("AnswerOk.java").toString(),
+                    Integer.toString(nettyPort)));
             netty.await("the Netty server", () -> {
                 new Socket(InetAddress.getLoopbackAddress(), nettyPort).close();
                 return true;
@@ -61,21 +69,37 @@ final class HttpSending {
 
     private void add(String column, LoadThreads.Rates single, LoadThreads.Rates batches) {
         results.add("Single records beside Netty: requests/s", column, single.mbPerSecond() * 1e6 / RECORD_BYTES);
-        results.add("Single records beside Netty: CPU, µs per request", column, single.cpuSecondsPerGb() * RECORD_BYTES / 1e3);
+        results.add(
+                "Single records beside Netty: CPU, µs per request",
+                column,
+                single.cpuSecondsPerGb() * RECORD_BYTES / 1e3);
         results.add("NDJSON beside the Kafka port: MB/s", column, batches.mbPerSecond());
         results.add("NDJSON beside the Kafka port: CPU, s per GB", column, batches.cpuSecondsPerGb());
     }
 
     /** A rate needs a response, so a period without any is repeated with twice the length. */
-    private LoadThreads.Rates post(ServerProcesses server, int port, LoadTopic topic, int lines, Duration period) throws Exception {
+    private LoadThreads.Rates post(ServerProcesses server, int port, LoadTopic topic, int lines, Duration period)
+            throws Exception {
         double cpu = server.cpuSeconds();
         long seconds = Math.max(1, period.toSeconds());
-        String output = ServerProcesses.run("wrk", "-t1", "-c" + Options.number("connections"), "-d" + seconds, "-s", files.resolve("post.lua").toString(),
-            "http://127.0.0.1:" + port + "/v1/topics/" + topic.name() + "/records", "--", Integer.toString(lines));
+        String output = ServerProcesses.run(
+                "wrk",
+                "-t1",
+                "-c" + Options.number("connections"),
+                "-d" + seconds,
+                "-s",
+                files.resolve("post.lua").toString(),
+                "http://127.0.0.1:" + port + "/v1/topics/" + topic.name() + "/records",
+                "--",
+                Integer.toString(lines));
         String[] counts = output.lines().toList().getLast().split(" ", -1);
         double bytes = Double.parseDouble(counts[0]) * lines * RECORD_BYTES;
-        if (!counts[1].equals("0") || (bytes == 0 && seconds > 30)) { throw new IOException("Requests have failed:\n" + output); }
-        return bytes == 0 ? post(server, port, topic, lines, Duration.ofSeconds(2 * seconds))
-            : new LoadThreads.Rates((server.cpuSeconds() - cpu) * 1e9 / bytes, bytes / Double.parseDouble(counts[2]));
+        if (!counts[1].equals("0") || (bytes == 0 && seconds > 30)) {
+            throw new IOException("Requests have failed:\n" + output);
+        }
+        return bytes == 0
+                ? post(server, port, topic, lines, Duration.ofSeconds(2 * seconds))
+                : new LoadThreads.Rates(
+                        (server.cpuSeconds() - cpu) * 1e9 / bytes, bytes / Double.parseDouble(counts[2]));
     }
 }

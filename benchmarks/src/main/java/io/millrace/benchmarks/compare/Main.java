@@ -16,7 +16,6 @@ public final class Main {
             case "continuous" -> new ContinuousFilter().run();
             case "growth" -> new Growth().run();
             case "http" -> new HttpSending().run();
-case "growth" -> new Growth().run();
             case "failover" -> new Failover().run();
             case "repair" -> new Repair().run();
             case "tiered" -> new Tiered().run();

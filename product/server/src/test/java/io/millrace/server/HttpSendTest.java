@@ -49,6 +49,7 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -69,7 +70,7 @@ class HttpSendTest {
     private static Admin admin;
     private static HttpClient http;
 
-    private String url = broker.httpUrl().orElseThrow();
+    private String url = "";
     private String user = "admin";
 
     @BeforeAll
@@ -94,6 +95,11 @@ class HttpSendTest {
                 Map.of()));
         admin = Admin.create(TestLogins.login(broker, "admin"));
         http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    }
+
+    @BeforeEach
+    void useOwnPort() {
+        url = broker.httpUrl().orElseThrow();
     }
 
     @AfterAll

@@ -22,8 +22,8 @@ final class BodyMemory {
 
     private final long limitBytes;
 
-    /** In order of arrival, with their sizes. Guarded by this object, as the field below. */
-    private final SequencedMap<CompletableFuture<Share>, Long> waiting = new LinkedHashMap<>();
+    /** In order of arrival. Guarded by this object, as the field below. */
+    private final SequencedMap<Share, CompletableFuture<Share>> waiting = new LinkedHashMap<>();
 
     private long usedBytes;
 
@@ -37,37 +37,39 @@ final class BodyMemory {
 
     /** Completes on any thread. */
     CompletableFuture<Share> reserve(long bytes, ScheduledExecutorService timer) {
-        var share = new CompletableFuture<Share>();
+        var share = new Share(bytes);
+        var admitted = new CompletableFuture<Share>();
         synchronized (this) {
-            waiting.put(share, bytes);
+            waiting.put(share, admitted);
         }
         giveBack(0);
-        if (!share.isDone()) {
+        if (!admitted.isDone()) {
             var timeout = timer.schedule(() -> expire(share), WAIT_SECONDS_MAX, TimeUnit.SECONDS);
-            var _ = share.thenRun(() -> timeout.cancel(false));
+            var _ = admitted.thenRun(() -> timeout.cancel(false));
         }
-        return share;
+        return admitted;
     }
 
-    private void expire(CompletableFuture<Share> share) {
+    private void expire(Share share) {
+        CompletableFuture<Share> refused;
         synchronized (this) {
-            if (waiting.remove(share) == null) {
-                return;
-            }
+            refused = waiting.remove(share);
         }
-        share.completeExceptionally(busy());
+        if (refused != null) {
+            refused.completeExceptionally(busy());
+        }
     }
 
     private void giveBack(long bytes) {
-        List<Map.Entry<CompletableFuture<Share>, Long>> admitted = new ArrayList<>();
+        List<Map.Entry<Share, CompletableFuture<Share>>> admitted = new ArrayList<>();
         synchronized (this) {
             usedBytes -= bytes;
             while (!waiting.isEmpty() && usedBytes < limitBytes / 4) {
                 admitted.add(waiting.pollFirstEntry());
-                usedBytes += admitted.getLast().getValue();
+                usedBytes += admitted.getLast().getKey().heldBytes;
             }
         }
-        admitted.forEach(each -> each.getKey().complete(new Share(each.getValue())));
+        admitted.forEach(each -> each.getValue().complete(each.getKey()));
     }
 
     private synchronized void take(long bytes) {

@@ -69,8 +69,8 @@ public final class JsonSlice {
 
     /** @param text values that follow each other */
     public static void forEachIn(String name, ByteBuffer text, Visitor visitor) throws IOException {
-        var all = new JsonSlice(
-                name, text.array(), text.arrayOffset() + text.position(), text.arrayOffset() + text.limit());
+        int offset = text.arrayOffset();
+        var all = new JsonSlice(name, text.array(), offset + text.position(), offset + text.limit());
         try (JsonParser parser = all.parser()) {
             while (parser.nextToken() != null) {
                 visitor.visit(all.current(name, parser));

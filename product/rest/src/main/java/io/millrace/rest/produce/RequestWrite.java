@@ -76,7 +76,8 @@ final class RequestWrite {
             }
             if (entry.partition == OutgoingRecord.ANY_PARTITION) {
                 ByteBuffer key = entry.content.key();
-                entry.partition = key == null ? withoutKey : Utils.toPositive(Utils.murmur2(key.array())) % count;
+                entry.partition =
+                        key == null ? withoutKey : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % count;
             } else if (entry.partition >= count) {
                 throw new RestException(
                         404,

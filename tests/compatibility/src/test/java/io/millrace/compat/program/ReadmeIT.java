@@ -32,6 +32,7 @@ class ReadmeIT {
             ":9092", ":" + FreePort.next(),
             ":9093", ":" + FreePort.next(),
             ":9094", ":" + FreePort.next());
+    private final String consolePort = Integer.toString(FreePort.next());
     private final List<ForkedCommand.Running> brokers = new ArrayList<>();
 
     @BeforeEach
@@ -55,7 +56,8 @@ class ReadmeIT {
         for (String command : commands(readme)) {
             if (command.startsWith("./millrace start")) {
                 startBroker(command);
-            } else if (hasKcat || !command.contains("kcat")) {
+            } else if ((hasKcat || !command.contains("kcat"))
+                    && (Prerequisite.isOnPath("curl") || !command.startsWith("curl"))) {
                 outputs.put(command, prepare(command).run().assertSucceeded().out());
             }
         }
@@ -69,6 +71,8 @@ class ReadmeIT {
         assertThat(outputs.get("./millrace cluster status")).contains(ports.values());
         assertThat(withoutNumbers(readme.text()))
                 .contains(withoutNumbers(brokers.getFirst().outSoFar()));
+        Prerequisite.command("curl");
+        assertThat(outputs.values()).anyMatch(output -> output.matches("\\{\"partition\":\\d,\"offset\":\\d}\n"));
         Prerequisite.command("kcat");
         assertThat(outputs.get("kcat -b 127.0.0.1:9092 -t orders -C -e -f '%k: %s\\n'"))
                 .contains("o-2: {\"sum\":3}");
@@ -117,7 +121,7 @@ class ReadmeIT {
     }
 
     private ForkedCommand prepare(String command) {
-        String withFreePorts = command;
+        String withFreePorts = command.replace(":9080", ":" + consolePort);
         for (var port : ports.entrySet()) {
             withFreePorts = withFreePorts.replace(port.getKey(), port.getValue());
         }
@@ -125,6 +129,7 @@ class ReadmeIT {
         return ForkedCommand.of("bash", "-c", withFreePorts)
                 .directory(directory)
                 .environment("MILLRACE_LISTEN", address)
+                .environment("MILLRACE_CONSOLE_LISTEN", consolePort)
                 .environment("MILLRACE_BOOTSTRAP", address);
     }
 

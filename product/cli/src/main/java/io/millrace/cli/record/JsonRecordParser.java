@@ -50,6 +50,7 @@ import org.jspecify.annotations.Nullable;
  * keyError, valueError    ignored, too, as are keyWarning and valueWarning
  * valueSchemaId, ...Guid  the same for keys. They mark a decoded value, which needs a schema and is always taken as JSON
  * valueMessage            the same for keys. The Protobuf message, if it is not the first of its schema
+ * keyDecodedFrom          marks a key whose text differs from its original bytes. It is rejected unless a schema encodes it
  * </pre>
  *
  * A line with an offset may be from a download of the console. Its keys and values are then {@link DownloadedBytes}.
@@ -175,6 +176,14 @@ public final class JsonRecordParser implements RecordParser {
                 case "keyError", "valueError", "keyWarning", "valueWarning" -> json.skipChildren();
                 case "keySchemaId", "keySchemaGuid", "valueSchemaId", "valueSchemaGuid" -> {
                     decoded.add(name.startsWith("key") ? RecordPart.KEY : RecordPart.VALUE);
+                    json.skipChildren();
+                }
+                case "keyDecodedFrom" -> {
+                    if (!encoding.encodes(RecordPart.KEY)) {
+                        throw new RecordFormatException("its key was decoded from " + json.getText()
+                                + " and would be stored with other bytes. Consume with --value-decoder auto instead of"
+                                + " --decode and --key-decoder, or remove 'keyDecodedFrom' to store the key as shown");
+                    }
                     json.skipChildren();
                 }
                 case "headersCut" ->

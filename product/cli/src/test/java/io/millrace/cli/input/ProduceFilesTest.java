@@ -111,17 +111,45 @@ class ProduceFilesTest {
                         "events.proto",
                         "syntax = \"proto3\"; message Opened { double x = 1; } message Closed { double x = 1; }"));
         cluster.run("produce events --schema events --message Closed --file " + write("event", "{\"x\":-0.0}"));
-        String line = cluster.run("consume events --from beginning --until-end --decode --json")
-                .lines()
-                .filter(text -> text.startsWith("{"))
-                .findFirst()
-                .orElseThrow();
+        String line = jsonLines("events --decode").getFirst();
 
         cluster.run("produce events --schema events --format json --file " + write("event", line));
 
         assertThat(line).contains("-0.0", "\"valueMessage\":\"Closed\"");
         assertThat(cluster.run("consume events --from beginning --until-end --decode --json"))
                 .contains(line.replace("\"offset\":0", "\"offset\":1"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            spaced-key   | eyJpZCI6IDF9 | --decode            | true
+            protobuf-key | CJYBEgFh     | --decode            | true
+            long-key     | AAAAAAAAABE= | --key-decoder int64 | true
+            compact-key  | eyJpZCI6MX0= | --decode            | false
+            binary-key   | AAAAAAAAABE= | --decode            | false
+            """)
+    void keepsTheBytesOfADecodedKeyOrRejectsIt(String topic, String base64, String option, boolean isRejected)
+            throws IOException {
+        String produce = "produce " + topic + " --format json --file ";
+        cluster.run(produce + write("key", "{\"keyBase64\":\"" + base64 + "\",\"value\":\"v\"}"));
+        String line = jsonLines(topic + " " + option).getFirst();
+        if (isRejected) {
+            assertThat(cluster.run(ExitCode.USAGE, produce + write("key", line)))
+                    .contains("--value-decoder auto", "Nothing was sent.");
+            line = jsonLines(topic + " --value-decoder auto").getFirst();
+        }
+
+        cluster.run(produce + write("key", line));
+
+        List<String> stored = jsonLines(topic);
+        assertThat(stored.get(1)).isEqualTo(stored.getFirst().replace("\"offset\":0", "\"offset\":1"));
+    }
+
+    private List<String> jsonLines(String arguments) {
+        return cluster.run("consume " + arguments + " --from beginning --until-end --json")
+                .lines()
+                .filter(text -> text.startsWith("{"))
+                .toList();
     }
 
     @Test

@@ -42,6 +42,10 @@ interface Setting {
 interface Group extends Lag { id: string; standalone: boolean; state: string; type: string; topics: string[] }
 interface GroupPartition extends Lag {
   topic: string; partition: number; committed: number; end: number; counts: { locked: number; delivered: number; waiting: number } | null;
+  waits: {
+    retrying: number; delayed: number; held: number; nextDueMs: number; lastDueMs: number;
+    keys: { key: string; offset: number; held: number }[];
+  } | null;
 }
 interface Broker {
   id: number; running: boolean; controller: boolean; cordoned: boolean; maintenance: boolean; rack: string | null; addresses: string[];
@@ -129,6 +133,7 @@ interface Changes extends Record<PlainChange, object> {
   produce: { partition: number; offset: number };
   'send-again': { sent: number; failure?: string; throttled?: boolean };
   'reset-offsets': { partitions: { partition: number; before: number | null; after: number; lag: number }[] };
+  redrive: { counts: { returned: number; skipped: number; deleted: number; remaining: number }; problems: string[] };
   rebalance: Plan;
   drain: Plan;
 }

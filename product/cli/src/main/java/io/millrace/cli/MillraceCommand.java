@@ -1,5 +1,6 @@
 package io.millrace.cli;
 
+import io.millrace.cli.group.QueueCommand;
 import io.millrace.cli.acl.AclCommand;
 import io.millrace.cli.bench.BenchCommand;
 import io.millrace.cli.cluster.ClusterCommand;
@@ -39,7 +40,7 @@ import picocli.CommandLine.Option;
             ReplayCommand.class,
             SqlCommand.class,
             TopicCommand.class,
-            GroupCommand.class,
+            GroupCommand.class, QueueCommand.class,
             SchemaCommand.class,
             ConfigCommand.class,
             TransactionCommand.class,

@@ -47,7 +47,7 @@ class OperationTransportTest {
                         "{'group':'g','partitions':[" + PARTITION + "]}",
                         "topicName='t'",
                         "{'rows':[{'partition':" + PARTITION
-                                + ",'counts':{'locked':1,'delivered':2,'waiting':3}}],'missingBrokers':[]}"),
+                                + ",'counts':{'locked':1,'delivered':2,'waiting':3},'waits':null}],'missingBrokers':[]}"),
                 Arguments.of("Restore", "\1command", "validateOnly=true", "origin"),
                 Arguments.of("RestorePointStep", "step", "resources=[]", "report"),
                 Arguments.of("SchemaRegistry", "request", "resources=[]", "response"));

@@ -353,7 +353,7 @@ final class Simulation {
         createTopic(
                 WorkloadTopics.DEAD_LETTERS, 1, Map.of(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG, "true"));
         createTopic(WorkloadTopics.JOBS, ShareWorkload.PARTITIONS, Map.of());
-        workload.start(plan.faultsNanos());
+        workload.start(plan.faultsNanos(), plan.has(Extra.WAITING_RECORDS));
     }
 
     private void startClients() {

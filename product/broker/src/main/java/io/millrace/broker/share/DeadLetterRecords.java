@@ -156,10 +156,10 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, Tier
                         "message",
                         letters.isRejected()
                                 ? "Offset rejected by client."
-                                : "Offset delivery count exceeded the threshold.")));
+                                : "Offset delivery count exceeded the threshold."), new RecordHeader(DeadLetterSettings.TOPIC_ID_HEADER, partition.id().topicId().toString().getBytes(UTF_8))));
     }
 
     private static Header header(String name, String value) {
-        return new RecordHeader("__dlq.errors." + name, value.getBytes(UTF_8));
+        return new RecordHeader(DeadLetterSettings.HEADER_PREFIX + name, value.getBytes(UTF_8));
     }
 }

@@ -145,7 +145,8 @@ public final class ShareSessions {
                 .whenComplete((_, _) -> closeIfUnused(member.groupId()));
     }
 
-    private synchronized void closeIfUnused(String groupId) {
+    /** Forgets the partitions of a group unless it has a session. */
+public synchronized void closeIfUnused(String groupId) {
         if (sessions.keySet().stream().noneMatch(member -> member.groupId().equals(groupId))) {
             partitions.close(groupId);
         }

@@ -1,5 +1,6 @@
 package io.millrace.broker.verdict;
 
+import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.ClientRow;
 import io.millrace.broker.verdict.Diagnosis.Level;
@@ -28,12 +29,18 @@ public record GroupChecks(Diagnosis diagnosis, GroupFacts group) {
      *
      * @param unknown those that have a leader, but whose offsets cannot be read
      * @param stableOffset finds the last stable offset, or any offset from the end on if no transaction is open
+     * @param waits the partitions in which records of a share group wait for a time or a key
      */
     public record Observation(
             List<Progress> known,
             Set<TopicPartition> leaderless,
             Set<TopicPartition> unknown,
-            ToLongFunction<TopicPartition> stableOffset) {}
+            ToLongFunction<TopicPartition> stableOffset, Map<TopicPartition, ShareWaits> waits) {
+/** Whether the group stays at its offset because no member may get that record yet. */
+private boolean isWaiting(Progress at) {
+ShareWaits found = waits.get(at.id());
+return found != null && found.includesOldest();
+}}
 
     public void run(ClusterFacts cluster, Supplier<Observation> observation) {
         diagnosis.check("members", this::members);
@@ -82,7 +89,8 @@ public record GroupChecks(Diagnosis diagnosis, GroupFacts group) {
                         each -> each.committed() >= 0
                                 && each.committed() < each.log().start()),
                 "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
-        List<Progress> behind = seen.known().stream()
+        QueueChecks.explain(diagnosis, seen.waits());
+List<Progress> behind = seen.known().stream()
                 .filter(Progress::isBehind)
                 .sorted(Comparator.comparing(each -> each.id().toString()))
                 .toList();
@@ -96,7 +104,7 @@ public record GroupChecks(Diagnosis diagnosis, GroupFacts group) {
                 "Partitions with records in which the group has no offset",
                 ids(behind, each -> each.committed() < 0),
                 "The lag does not include them. A consumer may fail before its first commit, or wait for new records.");
-        List<Progress> stuck = behind.stream().filter(Progress::isUnchanged).toList();
+        List<Progress> stuck = behind.stream().filter(each -> each.isUnchanged() && !seen.isWaiting(each)).toList();
         if (group.isStandalone() && !stuck.isEmpty()) {
             return withoutMembers(stuck);
         }

@@ -1,5 +1,8 @@
 package io.millrace.broker.share;
 
+import java.util.Random;
+import io.millrace.coordinator.share.delivery.RecordFacts;
+import org.apache.kafka.common.utils.Utils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.Timestamps;
@@ -82,7 +85,32 @@ class SliceBatchesTest {
         assertThat(acquire(10)).containsExactly(new AcquiredRange(6 * BILLION, 6 * BILLION, 1));
     }
 
-    private void append(String codec, long firstOffset, long lastOffset, long... offsets) {
+    @ParameterizedTest
+@ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
+void sendsOnlyTheAcquiredRecordsOfABatch(String codec) throws IOException {
+Random random = new Random(1);
+SimpleRecord[] records = new SimpleRecord[200];
+for (int i = 0; i < records.length; i++) {
+byte[] value = new byte[1_000];
+random.nextBytes(value);
+records[i] = new SimpleRecord(5_000 - i, new byte[] {(byte) i}, value);
+}
+MemoryRecords batch = MemoryRecords.withTransactionalRecords(Compression.of(codec).build(), 7, (short) 0, 0, records);
+try (FileChannel channel = FileChannel.open(Files.write(folder.resolve("segment"), Utils.toArray(batch.buffer())))) {
+SliceBatches slice = SliceBatches.of(new LogSlice(channel, 0, batch.sizeInBytes(), 200, () -> {}, _ -> {}));
+
+var sent = (MemoryRecords) TrimmedBatches.of(slice, List.of(new AcquiredRange(3, 4, 1), new AcquiredRange(199, 199, 2)));
+
+assertThat(sent.sizeInBytes()).isLessThan(3_200);
+assertThat(sent.batches()).singleElement().matches(each -> each.isValid() && each.isTransactional());
+assertThat(sent.records()).map(each -> each.offset()).containsExactly(3L, 4L, 199L);
+assertThat(sent.records()).map(each -> new SimpleRecord(each)).containsExactly(records[3], records[4], records[199]);
+assertThat(TrimmedBatches.of(slice, List.of(new AcquiredRange(0, 199, 1)))).isInstanceOf(LogSlice.class);
+assertThat(new SliceFacts(slice).apply(3)).isEqualTo(new RecordFacts("0x03", 4_997));
+}
+}
+
+private void append(String codec, long firstOffset, long lastOffset, long... offsets) {
         try (var builder = MemoryRecords.builder(
                 ByteBuffer.allocate(1_000), Compression.of(codec).build(), TimestampType.CREATE_TIME, firstOffset)) {
             for (long offset : offsets) {

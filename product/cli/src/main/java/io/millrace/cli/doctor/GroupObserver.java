@@ -1,5 +1,9 @@
 package io.millrace.cli.doctor;
 
+import io.millrace.cli.command.AdminCommand;
+import org.apache.kafka.common.GroupType;
+import io.millrace.protocol.operation.ShareCounts;
+import io.millrace.protocol.operation.ShareWaits;
 import static io.millrace.cli.command.AdminCommand.describePartitions;
 
 import io.millrace.broker.activity.ActivityRows.LagRow;
@@ -44,7 +48,9 @@ record GroupObserver(Admin admin, ExaminedGroup group, Consumer<String> progress
             known = compare(ranges, reported, before, group.offsets(admin));
         }
         Map<TopicPartition, Long> stable = logs.list(OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
-        return new GroupChecks.Observation(known, leaderless, Set.of(), id -> stable.getOrDefault(id, 0L));
+        Map<TopicPartition, ShareWaits> waits = group.facts().type() == GroupType.SHARE
+? AdminCommand.operations(admin).find(ShareCounts.TYPE, new ShareCounts.Request(group.id(), List.copyOf(led))).map(ShareCounts::waitsByPartition).orElse(Map.of()) : Map.of();
+return new GroupChecks.Observation(known, leaderless, Set.of(), id -> stable.getOrDefault(id, 0L), waits);
     }
 
     private static List<Progress> compare(

@@ -38,7 +38,7 @@ final class ReplayRun implements RecordDestination {
             fail(
                     source,
                     CliException.failed(
-                            "It only refers to the failed record. Replay the topic, partition and offset in its headers, and set errors.deadletterqueue.copy.record.enable for the share group."));
+                            "It only refers to the failed record. Give it back to its share group with 'millrace queue redrive GROUP'."));
         }
         if (failure.get() != null) {
             return;

@@ -1,5 +1,7 @@
 package io.millrace.console.groups;
 
+import io.millrace.broker.api.share.GroupRedrive;
+import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.lag.GroupPosition;
 import io.millrace.broker.lag.LagTotal;
@@ -89,11 +91,11 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
         List<GroupMember> members = view.members(group);
         var asked = new ShareCounts.Request(
                 id, lags.stream().map(PartitionLag::partition).toList());
-        Map<TopicPartition, ShareCounts.Counts> counts = group.isShare()
-                ? view.operations().call(ShareCounts.TYPE, asked).byPartition()
-                : Map.of();
+        ShareCounts shared = group.isShare() ? view.operations().call(ShareCounts.TYPE, asked) : new ShareCounts(List.of(), List.of());
+Map<TopicPartition, ShareCounts.Counts> counts = shared.byPartition();
+Map<TopicPartition, ShareWaits> waits = shared.waitsByPartition();
         var causes = new LagCauses(view, history, group, members);
-        return ProblemNote.addTo(json(group, found, lags), "causes", diagnosis -> causes.find(diagnosis, lags))
+        return ProblemNote.addTo(json(group, found, lags), "causes", diagnosis -> causes.find(diagnosis, lags, waits))
                 .put("missingBrokers", positions.containsKey(id) ? List.of() : List.of(group.coordinator()))
                 .put("members", members)
                 .put("nowMs", System.currentTimeMillis())
@@ -112,11 +114,19 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
                                                         .put("committed", lag.committed())
                                                         .put("end", lag.range().end()),
                                                 LagTotal.of(List.of(lag)))
-                                        .put("counts", counts.get(lag.partition())))
+                                        .put("waits", waits.get(lag.partition())).put("counts", counts.get(lag.partition())))
                                 .toList());
     }
 
-    public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
+    /** Gives the dead letters of a share group back to it, or only counts them. */
+public JsonObject redrive(ConsoleRequest request) throws ConsoleException {
+String id = request.text("group");
+view.require(AclOperation.READ, ResourceType.GROUP, id);
+GroupRedrive.Result result = new GroupRedrive(view.operations(), id, _ -> true, !request.flag("apply")).run();
+return new JsonObject().put("counts", result.counts()).put("problems", result.problems());
+}
+
+public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
         String id = request.text("group");
         view.require(AclOperation.DELETE, ResourceType.GROUP, id);
         var response = view.send(

@@ -1,5 +1,7 @@
 package io.millrace.console.groups;
 
+import java.util.Map;
+import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.broker.verdict.Diagnosis;
@@ -26,13 +28,13 @@ record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMe
     /** Flink commits at its checkpoints, which can be minutes apart. */
     private static final long STANDALONE_STUCK_MS = 600_000;
 
-    void find(Diagnosis diagnosis, List<PartitionLag> lags) {
+    void find(Diagnosis diagnosis, List<PartitionLag> lags, Map<TopicPartition, ShareWaits> waits) {
         var facts = new GroupFacts(
                 GroupType.parse(group.type()), GroupState.parse(group.state()), members, group.isStandalone());
-        new GroupChecks(diagnosis, facts).run(view.facts(), () -> observe(lags));
+        new GroupChecks(diagnosis, facts).run(view.facts(), () -> observe(lags, waits));
     }
 
-    private GroupChecks.Observation observe(List<PartitionLag> lags) {
+    private GroupChecks.Observation observe(List<PartitionLag> lags, Map<TopicPartition, ShareWaits> waits) {
         Set<TopicPartition> unknown = lags.stream()
                 .filter(lag -> !lag.isKnown())
                 .map(PartitionLag::partition)
@@ -47,7 +49,7 @@ record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMe
                         .collect(Collectors.toSet());
         unknown.removeAll(leaderless);
         var known = lags.stream().filter(PartitionLag::isKnown).map(this::progress);
-        return new GroupChecks.Observation(known.toList(), leaderless, unknown, this::stableOffset);
+        return new GroupChecks.Observation(known.toList(), leaderless, unknown, this::stableOffset, waits);
     }
 
     Progress progress(PartitionLag lag) {

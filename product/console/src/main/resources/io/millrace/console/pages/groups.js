@@ -5,7 +5,7 @@ import { behind, duration, lag, number, words } from './format.js';
 import { ask, askWithPreview, field, input, searchBox, select } from './forms.js';
 import { live } from './live.js';
 import { settings } from './settings.js';
-import { parseTime, TIME_FIELD, zone } from './time.js';
+import { parseTime, time, TIME_FIELD, zone } from './time.js';
 
 /** @param {Group} group */
 const state = group => group.standalone ? tag('manual assignment')
@@ -35,7 +35,8 @@ export function group(page) {
   return [heading(page.name, actions), live(page, async () => {
     const group = await get('group', { group: page.name });
     const points = [...group.history, ...group.incomplete ? [] : [[group.nowMs, group.lag, group.behindMs]]];
-    show(actions, group.topics.length > 0 && button('Reset offsets', () => reset(group), 'primary'), button('Delete', () => remove(group), 'danger'));
+    show(actions, group.topics.length > 0 && button('Reset offsets', () => reset(group), 'primary'),
+      isShare(group) && button('Redrive dead letters', () => redrive(group)), button('Delete', () => remove(group), 'danger'));
     if (isShare(group) && !configuration.hasChildNodes()) show(configuration, card('Configuration', live(page, () => shareSettings(group.id))));
     return [
       missing(group.missingBrokers, 'the offsets are'),
@@ -52,6 +53,7 @@ export function group(page) {
         card('Lag in time', chart(points.map(([ms, , behindMs]) => [ms, behindMs]).filter(([, behindMs]) => behindMs >= 0), ['Time'], duration))),
       h('div', { class: 'short' }, card('Members', members(group))),
       card('Partitions', partitions(group)),
+      group.partitions.some(row => row.waits) && card('Waiting for a time or a key', waits(group)),
     ];
   }), configuration];
 }
@@ -80,6 +82,34 @@ function remove(group) {
     return true;
   }).classList.add('danger');
 }
+
+/** @param {Reads['group']} group */
+function redrive(group) {
+  askWithPreview(`Redrive dead letters of ${group.id}`,
+    h('p', {}, 'This group gets the records of its dead letters again, with all their attempts. Other groups get nothing.'),
+    'The redrive has ended.', async (_, apply) => {
+      const { counts, problems } = await post('redrive', { group: group.id, apply });
+      return [table([counts], {
+        [apply ? '#Given back' : '#To give back']: row => number(row.returned),
+        '#Handled before': row => number(row.skipped),
+        '#Record deleted': row => number(row.deleted),
+        '#Left for another redrive': row => number(row.remaining),
+      }), problems.map(text => h('p', { class: 'problem warning' }, text))];
+    });
+}
+
+/** @param {Reads['group']} group */
+const waits = group => table(group.partitions.flatMap(row => row.waits ? [{ ...row, ...row.waits }] : []), {
+  Topic: row => link('topic', row.topic),
+  '#Partition': row => row.partition,
+  '#Retrying': row => number(row.retrying),
+  '#Delayed': row => number(row.delayed),
+  '#Behind their key': row => number(row.held),
+  'Next due': row => row.nextDueMs < 0 ? '' : time(row.nextDueMs),
+  'Last due': row => row.lastDueMs < 0 ? '' : time(row.lastDueMs),
+  'Keys that hold others up': row => some(row.keys.map(each =>
+    recordLink(`${each.key || `offset ${each.offset}`} (${number(each.held)})`, row.topic, row.partition, each.offset))),
+});
 
 /** The states of the records from the start offset of a share group on. @type {Record<string, (row: GroupPartition) => Content>} */
 const SHARE_COUNTS = {

@@ -133,12 +133,12 @@ public final class EffectiveConfig {
         return Map.of(MIN_IN_SYNC, Integer.toString(minInSync));
     }
 
-    /** Descriptions of several groups: Kafka's keys and those that are set, sorted by name. The groups need not exist. */
+    /** Descriptions of several groups: all keys, sorted by name. The groups need not exist. */
     public SharedConfigDescriptions describeGroups(ClusterImage image) {
         return descriptions(
                 image,
                 ownValues -> GroupConfigs.catalogue().keys().stream()
-                        .filter(key -> !QueueConfigs.isKey(key.name()) || ownValues.containsKey(key.name())),
+                        ,
                 ConfigResource.Type.GROUP,
                 ConfigSource.GROUP_CONFIG);
     }

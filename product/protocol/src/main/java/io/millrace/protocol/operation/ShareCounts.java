@@ -1,5 +1,8 @@
 package io.millrace.protocol.operation;
 
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -16,7 +19,8 @@ public record ShareCounts(List<Row> rows, List<Integer> missingBrokers) {
 
     public record Request(String group, List<TopicPartition> partitions) {}
 
-    public record Row(TopicPartition partition, Counts counts) {}
+    /** @param waits empty unless the group has a back-off, a delay or key order */
+public record Row(TopicPartition partition, Counts counts, Optional<ShareWaits> waits) {}
 
     /**
      * @param locked a member is processing them
@@ -25,7 +29,14 @@ public record ShareCounts(List<Row> rows, List<Integer> missingBrokers) {
      */
     public record Counts(long locked, long delivered, long waiting) {}
 
-    public Map<TopicPartition, Counts> byPartition() {
+    /** The partitions in which records wait for a time or a key. */
+public Map<TopicPartition, ShareWaits> waitsByPartition() {
+Map<TopicPartition, ShareWaits> all = new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+rows.forEach(row -> row.waits().filter(waits -> waits.total() > 0).ifPresent(waits -> all.put(row.partition(), waits)));
+return all;
+}
+
+public Map<TopicPartition, Counts> byPartition() {
         return rows.stream().collect(Collectors.toMap(Row::partition, Row::counts, (one, _) -> one));
     }
 }

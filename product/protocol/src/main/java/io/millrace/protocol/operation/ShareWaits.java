@@ -10,11 +10,12 @@ import java.util.List;
  * @param held wait for another record with their key
  * @param nextDueMs when the first back-off or delay ends
  * @param lastDueMs when the last one ends
+ * @param includesOldest whether the record at the start offset is one of them
  * @param limit the limit that keeps further records of the partition from being read
  * @param keys the keys that hold up the most records, in descending order
  */
 public record ShareWaits(
-        long retrying, long delayed, long held, long nextDueMs, long lastDueMs, Limit limit, List<BlockingKey> keys) {
+        long retrying, long delayed, long held, long nextDueMs, long lastDueMs, boolean includesOldest, Limit limit, List<BlockingKey> keys) {
     public enum Limit {
         NONE,
         /** {@code share.partition.max.waiting.records} */
@@ -40,6 +41,6 @@ public record ShareWaits(
         List<BlockingKey> hidden = keys.stream()
                 .map(key -> new BlockingKey("", key.offset, key.failures, key.dueMs, key.held))
                 .toList();
-        return new ShareWaits(retrying, delayed, held, nextDueMs, lastDueMs, limit, hidden);
+        return new ShareWaits(retrying, delayed, held, nextDueMs, lastDueMs, includesOldest, limit, hidden);
     }
 }

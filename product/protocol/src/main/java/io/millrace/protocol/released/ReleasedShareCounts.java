@@ -91,7 +91,7 @@ final class ReleasedShareCounts implements ReleasedEncoding {
                 var id = new TopicPartition(topic.topicName(), partition.partitionIndex());
                 OperationCall.field(partition, TAG)
                         .map(field -> new ShareCounts.Counts(field.getLong(), field.getLong(), field.getLong()))
-                        .ifPresent(counts -> rows.add(new ShareCounts.Row(id, counts)));
+                        .ifPresent(counts -> rows.add(new ShareCounts.Row(id, counts, Optional.empty())));
             }
         }
         return Optional.of(OperationReply.of(RecordJson.encode(new ShareCounts(rows, List.of()))));

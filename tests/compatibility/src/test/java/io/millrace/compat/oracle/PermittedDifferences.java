@@ -89,7 +89,7 @@ final class PermittedDifferences {
             "metrics.otlp.endpoint",
             "metrics.otlp.headers",
             "metrics.otlp.interval.ms",
-            "remote.storage.cache.bytes",
+            "share.delivery.delay.ms", "share.delivery.order", "share.partition.max.waiting.records", "share.retry.backoff.max.ms", "share.retry.backoff.ms", "remote.storage.cache.bytes",
             "remote.storage.delete.delay.ms",
             "remote.storage.restore.point.interval.ms",
             "remote.storage.restore.point.retention.ms",

@@ -1,5 +1,7 @@
 package io.millrace.simulation.check;
 
+import java.util.Optional;
+import org.apache.kafka.common.utils.Utils;
 import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -16,19 +18,23 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Creates the batches of simulated producers, and reads batches back. The value of a record names its producer and its number. */
 public final class SimulatedRecords {
-    private SimulatedRecords() {}
+    private static final int KEYS = 12;
+
+private SimulatedRecords() {}
 
     /**
      * A batch of a producer without transactions.
      *
      * @param first number of the first record, which is also the batch's sequence number
      * @param producerId -1 if the producer is not idempotent
+     * @param hasKeys whether most records get a {@link #key}
      */
-    public static MemoryRecords batch(String producer, int first, int count, long producerId, long timestampMs) {
+    public static MemoryRecords batch(String producer, int first, int count, long producerId, long timestampMs, boolean hasKeys) {
         SimpleRecord[] records = new SimpleRecord[count];
         for (int i = 0; i < count; i++) {
-            records[i] =
-                    new SimpleRecord(timestampMs, value(producer, first + i).getBytes(StandardCharsets.UTF_8));
+            String value = value(producer, first + i);
+byte[] key = key(value).filter(_ -> hasKeys).map(Utils::utf8).orElse(null);
+records[i] = new SimpleRecord(timestampMs, key, Utils.utf8(value));
         }
         return producerId < 0
                 ? MemoryRecords.withRecords(Compression.NONE, records)
@@ -44,7 +50,13 @@ public final class SimulatedRecords {
                 Compression.NONE, producer.producerId(), producer.epoch(), sequence, records);
     }
 
-    static String value(String producer, int number) {
+    /** The key follows from the value, so that checks need only that. */
+static Optional<String> key(String value) {
+int number = Math.floorMod(value.hashCode() / 2, KEYS + 1);
+return number == KEYS ? Optional.empty() : Optional.of("k" + number);
+}
+
+static String value(String producer, int number) {
         return producer + ":" + number;
     }
 

@@ -1,5 +1,7 @@
 package io.millrace.simulation.client;
 
+import io.millrace.metadata.config.keys.QueueConfigs;
+import io.millrace.coordinator.share.delivery.WaitPolicy;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.config.keys.GroupConfigs;
@@ -46,15 +48,16 @@ public final class ShareWorkload {
     }
 
     /** The workers of the second partition start late, so that it gets its first state during the faults. */
-    public void start(long faultsNanos) {
+    public void start(long faultsNanos, boolean hasWaits) {
         Timeline timeline = cluster.timeline();
         int deliveriesMax = timeline.random().nextInt(2, 7);
-        configure(deliveriesMax, timeline.oneIn(2) ? 12 : 200);
+        WaitPolicy waits = hasWaits ? new WaitPolicy(timeline.oneIn(4) ? 0 : 60, 200, timeline.oneIn(3) ? 300 : 0, !timeline.oneIn(4), timeline.oneIn(3) ? 20 : 1_000) : WaitPolicy.NONE;
+configure(waits, deliveriesMax, timeline.oneIn(2) ? 12 : 200);
         group.start();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             var settings = new PartitionProducer.Settings(false, 2, 200 * Timeline.MILLIS);
             producers.add(new PartitionProducer(client("sender" + partition), partition, settings, records));
-            checkers.add(new ShareChecker(cluster, partition, records, deliveriesMax, LOCK_NANOS));
+            checkers.add(new ShareChecker(cluster, partition, records, deliveriesMax, LOCK_NANOS, waits));
             long delayNanos = partition == 0 ? 0 : timeline.between(0, faultsNanos);
             for (int i = 0; i < WORKERS_PER_PARTITION; i++) {
                 ShareWorker worker =
@@ -65,13 +68,18 @@ public final class ShareWorkload {
         producers.forEach(PartitionProducer::start);
     }
 
-    private void configure(int deliveriesMax, int locksMax) {
+    private void configure(WaitPolicy waits, int deliveriesMax, int locksMax) {
         Map<String, String> values = new TreeMap<>();
         values.put("share.auto.offset.reset", "earliest");
         values.put("share.delivery.count.limit", Integer.toString(deliveriesMax));
         values.put("share.partition.max.record.locks", Integer.toString(locksMax));
         values.put("share.record.lock.duration.ms", Long.toString(LOCK_NANOS / Timeline.MILLIS));
-        values.put(GroupConfigs.DEAD_LETTER_TOPIC, WorkloadTopics.DEAD_LETTERS);
+        values.put(QueueConfigs.BACKOFF_MS.name(), Long.toString(waits.backoffMs()));
+values.put(QueueConfigs.BACKOFF_MAX_MS.name(), Long.toString(waits.backoffMaxMs()));
+values.put(QueueConfigs.DELAY_MS.name(), Long.toString(waits.delayMs()));
+values.put(QueueConfigs.ORDER.name(), waits.isKeyOrdered() ? "key" : "none");
+values.put(QueueConfigs.WAITING_RECORDS_MAX.name(), Integer.toString(waits.recordsMax()));
+values.put(GroupConfigs.DEAD_LETTER_TOPIC, WorkloadTopics.DEAD_LETTERS);
         cluster.trace().add("the share group has %s", values);
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
         cluster.quorum().append(new ChangeConfigs(List.of(new ConfigChange(resource, values, List.of()))));

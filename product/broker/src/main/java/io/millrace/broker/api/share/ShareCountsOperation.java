@@ -1,5 +1,7 @@
 package io.millrace.broker.api.share;
 
+import org.apache.kafka.common.resource.ResourceType;
+import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -45,7 +47,7 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
     @Override
     public Place<ShareCounts> place(OperationContext context, Request request) {
         return new Place.AllBrokers<>((parts, missing) -> new ShareCounts(
-                parts.stream().flatMap(part -> part.rows().stream()).toList(), missing));
+                parts.stream().flatMap(part -> part.rows().stream()).map(row -> visible(context, row)).toList(), missing));
     }
 
     @Override
@@ -64,14 +66,27 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
                 .toList();
         return ends.of(led.stream().map(TopicIdPartition::topicPartition).toList())
                 .thenCompose(latest -> Futures.collect(led.stream()
-                        .map(id -> count(request.group(), id, Objects.requireNonNull(latest.get(id.topicPartition()))))
+                        .map(id -> row(request.group(), id, Objects.requireNonNull(latest.get(id.topicPartition()))))
                         .toList()))
                 .thenApply(rows ->
-                        new ShareCounts(rows.stream().flatMap(Optional::stream).toList(), List.of()));
+                        new ShareCounts(rows.stream().flatMap(Optional::stream).map(row -> visible(context, row)).toList(), List.of()));
     }
 
-    private CompletableFuture<Optional<Row>> count(String group, TopicIdPartition id, LatestOffsets.Latest end) {
-        var key = new SharePartitionKey(group, id.topicId(), id.partition());
+    /** Keys are contents of records. */
+private static Row visible(OperationContext context, Row row) {
+boolean isHidden = row.waits().filter(waits -> !waits.keys().isEmpty()).isPresent()
+&& !context.access().allows(AclOperation.READ, ResourceType.TOPIC, row.partition().topic());
+return isHidden ? new Row(row.partition(), row.counts(), row.waits().map(ShareWaits::withoutKeyTexts)) : row;
+}
+
+private CompletableFuture<Optional<Row>> row(String group, TopicIdPartition id, LatestOffsets.Latest end) {
+var key = new SharePartitionKey(group, id.topicId(), id.partition());
+Partition partition = requests.led(key).partition();
+return partition == null ? CompletableFuture.completedFuture(Optional.empty())
+: count(key, end).thenCombine(requests.partitions().waits(key, partition), (counts, waits) -> counts.map(found -> new Row(id.topicPartition(), found, waits)));
+}
+
+private CompletableFuture<Optional<ShareCounts.Counts>> count(SharePartitionKey key, LatestOffsets.Latest end) {
         return states.submit(new ShareStateRequest.Summarize(key))
                 .thenCombine(requests.partitions().lockedCount(key), (result, locked) -> {
                     ShareState state = result.state();
@@ -82,9 +97,7 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
                         return Optional.empty();
                     }
                     long waiting = end.offset() - state.startOffset() - state.finishedCount() - locked;
-                    return Optional.of(new Row(
-                            id.topicPartition(),
-                            new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting))));
+                    return Optional.of(new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting)));
                 });
     }
 }

@@ -198,7 +198,7 @@ final class WaitingRecords {
                 delayed,
                 window.waiting() - retrying - delayed,
                 hasTimes ? due.getMin() : -1,
-                hasTimes ? due.getMax() : -1,
+                hasTimes ? due.getMax() : -1, window.at(window.startOffset()) instanceof Waiting,
                 limit,
                 blocking);
     }

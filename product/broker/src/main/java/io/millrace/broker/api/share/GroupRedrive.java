@@ -1,0 +1,82 @@
+package io.millrace.broker.api.share;
+
+import org.apache.kafka.common.errors.ApiException;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import io.millrace.protocol.operation.OperationClient;
+import java.util.function.Predicate;
+import io.millrace.protocol.operation.RedriveCounts;
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+import io.millrace.broker.api.share.ListDeadLettersOperation.Page;
+import io.millrace.broker.api.share.ListDeadLettersOperation.Letters;
+
+/** Gives all dead letters of a share group back to it, for the command and the console. Letters that arrive meanwhile stay. Runs once. */
+public final class GroupRedrive {
+    private static final int PROBLEMS_MAX = 10;
+
+    private final OperationClient operations;
+    private final String group;
+    private final Predicate<String> topics;
+    private final boolean isDryRun;
+    /** Later letters of these partitions are not sent, because their leaders would then skip the remaining ones for good. */
+    private final Set<TopicPartition> stopped = new HashSet<>();
+
+    private final Set<String> problems = new LinkedHashSet<>();
+    private RedriveCounts total = RedriveCounts.NONE;
+
+    /** @param problems says why letters remain or records are missing, for the first partitions */
+    public record Result(RedriveCounts counts, List<String> problems) {}
+
+    /** @param topics selects letters by the topic of their records */
+    public GroupRedrive(OperationClient operations, String group, Predicate<String> topics, boolean isDryRun) {
+        this.operations = operations;
+        this.group = group;
+        this.topics = topics;
+        this.isDryRun = isDryRun;
+    }
+
+    /** @throws ApiException if the dead-letter topic cannot be read. Some letters may have been given back by then */
+    public Result run() {
+        int partitions = 1;
+        for (int partition = 0; partition < partitions; partition++) {
+            long end = Long.MAX_VALUE;
+            for (long next = 0; next < end; ) {
+                Page page = operations.call(ListDeadLettersOperation.TYPE, new ListDeadLettersOperation.Request(group, partition, next, end));
+                for (Letters each : page.bySource()) {
+                    if (topics.test(each.source().topic())) {
+                        total = total.plus(send(new RedriveOperation.Request(group, each.source(), page.topicId(), partition, each.letters(), isDryRun)));
+                    }
+                }
+                partitions = page.partitions();
+                next = page.nextOffset();
+                end = page.endOffset();
+            }
+        }
+        return new Result(total, problems.stream().limit(PROBLEMS_MAX).toList());
+    }
+
+    private RedriveCounts send(RedriveOperation.Request request) {
+        var id = new TopicPartition(request.source().topic(), request.source().partition());
+        RedriveCounts counts = new RedriveCounts(0, 0, 0, request.letters().size());
+        if (stopped.contains(id)) {
+            return counts;
+        }
+        try {
+            counts = operations.call(RedriveOperation.TYPE, request);
+            if (counts.remaining() > 0) {
+                problems.add(id + ": The group has too many unfinished records. Let its workers finish some.");
+            }
+        } catch (ApiException e) {
+            problems.add(id + ": " + e.getMessage());
+        }
+        if (counts.deleted() > 0) {
+            problems.add(id + ": Records have been deleted from the topic. If their letters have a copy, 'millrace replay' can send it to all groups.");
+        }
+        if (counts.remaining() > 0) {
+            stopped.add(id);
+        }
+        return counts;
+    }
+}

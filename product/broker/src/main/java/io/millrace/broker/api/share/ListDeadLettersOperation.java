@@ -1,0 +1,132 @@
+package io.millrace.broker.api.share;
+
+import org.apache.kafka.common.acl.AclOperation;
+import java.util.ArrayList;
+import io.millrace.metadata.ClusterImage;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
+import io.millrace.metadata.FeatureLevel;
+import org.apache.kafka.common.header.Header;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import io.millrace.broker.operation.Operation;
+import io.millrace.broker.operation.OperationContext;
+import io.millrace.protocol.operation.OperationType;
+import java.util.regex.Pattern;
+import io.millrace.broker.operation.Permission;
+import io.millrace.broker.operation.Place;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.internals.Topic;
+import io.millrace.metadata.TopicImage;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.common.record.internal.Record;
+import io.millrace.coordinator.share.delivery.Redrive.Letter;
+import static io.millrace.broker.share.DeadLetterSettings.HEADER_PREFIX;
+import static io.millrace.broker.share.DeadLetterSettings.TOPIC_ID_HEADER;
+
+/** Lists which records the dead letters of a share group name, one page of one partition of its dead-letter topic at a time. */
+public record ListDeadLettersOperation(ShareRequests requests) implements Operation<ListDeadLettersOperation.Request, ListDeadLettersOperation.Page> {
+    public static final OperationType<Request, Page> TYPE = OperationType.json("ListDeadLetters", Request.class, Page.class);
+
+    private static final int PAGE_RECORDS = 2_000;
+    private static final int PAGE_BYTES = 64 << 20;
+
+    /** @param endOffset excluded; it may lie behind the end of the log */
+    public record Request(String group, int partition, long offset, long endOffset) {}
+
+    /** @param topicId empty if the letters have none, and the topic does not exist */
+    public record Source(String topic, String topicId, int partition) {}
+
+    public record Letters(Source source, List<Letter> letters) {}
+
+    /** The id, the number of partitions and the offsets are those of the dead-letter topic. */
+    public record Page(String topicId, int partitions, long nextOffset, long endOffset, List<Letters> bySource) {}
+
+    @Override
+    public OperationType<Request, Page> type() { return TYPE; }
+
+    @Override
+    public Permission permission() { return Permission.PER_RESOURCE; }
+
+    @Override
+    public int featureLevel() { return FeatureLevel.QUEUES; }
+
+    @Override
+    public void authorize(OperationContext context, Request request) {
+        context.requireOnGroup(AclOperation.READ, request.group());
+        if (!topic(request).isEmpty()) {
+            context.requireOnTopic(AclOperation.READ, topic(request));
+        }
+    }
+
+    private String topic(Request request) {
+        return requests.partitions().settings(request.group()).deadLetters().topic();
+    }
+
+    @Override
+    public Place<Page> place(OperationContext context, Request request) {
+        return LedLog.leader(requests.image().get(), topic(request), request.partition());
+    }
+
+    @Override
+    public List<String> audited(Request request) { return List.of(); }
+
+    @Override
+    public CompletableFuture<Page> run(OperationContext context, Request request) throws IOException {
+        String name = topic(request);
+        TopicImage topic = requests.image().get().topic(name).orElseThrow(() -> Errors.INVALID_CONFIG.exception(
+                (name.isEmpty() ? "Group " + request.group() + " has no dead-letter topic" : "The dead-letter topic " + name + " does not exist")
+                + ". 'millrace queue create' sets one up."));
+        LedLog log = LedLog.of(requests.replicas(), name, request.partition());
+        long end = Math.min(request.endOffset(), log.partition().highWatermark().offset());
+        long next = Math.max(request.offset(), log.log().logStartOffset());
+        var page = new PageContents(request.group(), requests.image().get());
+        while (next < end && page.hasRoom()) {
+            next = log.readBatch(next, record -> record.offset() < end && page.offer(record));
+        }
+        List<Letters> found = page.letters.entrySet().stream().map(each -> new Letters(each.getKey(), each.getValue())).toList();
+        return CompletableFuture.completedFuture(new Page(topic.id().toString(), topic.partitions().size(), next, end, found));
+    }
+
+    /** Collects the letters of one group. The topic can also have those of others, and any record that a producer has sent. */
+    private static final class PageContents {
+        private static final Pattern PARTITION = Pattern.compile("\\d{1,9}");
+        private static final Pattern OFFSET = Pattern.compile("\\d{1,18}");
+        private static final int TOPIC_ID_CHARS = 22;
+
+        private final String group;
+private final ClusterImage image;
+        private final Map<Source, List<Letter>> letters = new LinkedHashMap<>();
+        private int records;
+        private long bytes;
+
+        PageContents(String group, ClusterImage image) { this.image = image; this.group = group; }
+
+        boolean hasRoom() { return records < PAGE_RECORDS && bytes < PAGE_BYTES; }
+
+        boolean offer(Record record) {
+            if (!hasRoom()) { return false; }
+            records++;
+            bytes += record.sizeInBytes();
+            var headers = new RecordHeaders(record.headers());
+            String topic = text(headers, HEADER_PREFIX + "topic");
+            String topicId = text(headers, TOPIC_ID_HEADER);
+            if (topicId.isEmpty()) { // a letter of Apache Kafka or of an older broker
+topicId = image.topic(topic).map(found -> found.id().toString()).orElse(""); }
+String partition = text(headers, HEADER_PREFIX + "partition");
+            String offset = text(headers, HEADER_PREFIX + "offset");
+            boolean isLetter = Topic.isValid(topic) && topicId.length() <= TOPIC_ID_CHARS && PARTITION.matcher(partition).matches() && OFFSET.matcher(offset).matches();
+            if (isLetter && text(headers, HEADER_PREFIX + "group").equals(group)) {
+                letters.computeIfAbsent(new Source(topic, topicId, Integer.parseInt(partition)), _ -> new ArrayList<>()).add(new Letter(record.offset(), Long.parseLong(offset)));
+            }
+            return true;
+        }
+
+        private static String text(RecordHeaders headers, String name) {
+            Header header = headers.lastHeader(name);
+            return header == null || header.value() == null ? "" : Utils.utf8(header.value());
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package io.millrace.cli.group;
+
+import org.apache.kafka.clients.admin.Admin;
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.broker.api.share.GroupRedrive;
+import org.jspecify.annotations.Nullable;
+import io.millrace.protocol.operation.RedriveCounts;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code millrace queue redrive}. */
+@Command(name = "redrive", header = "Give dead letters back to the group that failed.", description = """
+    The group gets the original records again, with all their attempts. Other groups
+    get nothing. Each letter counts once, so the command is safe to repeat.\
+    """, footer = """
+    Examples:
+      millrace queue redrive workers --dry-run
+      millrace queue redrive workers --topic orders\
+    """)
+final class QueueRedriveCommand extends AdminCommand {
+    @Parameters(paramLabel = "GROUP", description = "Id of the share group.")
+    String group = "";
+
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "Only the records of this topic. Default: all.")
+    @Nullable String topic;
+
+    @Option(names = "--dry-run", description = "Only count the records.")
+    boolean dryRun;
+
+    @Override
+    protected void run(Admin admin) {
+        if (topic != null) { describeTopic(admin, topic); }
+        GroupRedrive.Result result = new GroupRedrive(operations(admin), group, name -> topic == null || name.equals(topic), dryRun).run();
+        RedriveCounts counts = result.counts();
+        printResult((dryRun ? "Nothing has changed. Without --dry-run, this gives " : "Gave ") + counts.returned() + (counts.returned() == 1 ? " record" : " records") + " back to group " + group + '.'
+                + (counts.skipped() > 0 ? " Letters that were handled before: " + counts.skipped() + '.' : "")
+                + (counts.deleted() > 0 ? " Letters whose record is deleted: " + counts.deleted() + '.' : ""),
+                "group", group, "returned", counts.returned(), "skipped", counts.skipped(), "deleted", counts.deleted(), "remaining", counts.remaining(), "applied", !dryRun);
+        result.problems().forEach(this::warn);
+        if (counts.remaining() > 0) {
+            throw CliException.failed("Letters that remain: " + counts.remaining() + ". Run the command again later.");
+        }
+    }
+}

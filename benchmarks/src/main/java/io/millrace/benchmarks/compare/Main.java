@@ -17,6 +17,7 @@ public final class Main {
             case "growth" -> new Growth().run();
             case "http" -> new HttpSending().run();
             case "failover" -> new Failover().run();
+            case "queues" -> new Queues().run();
             case "repair" -> new Repair().run();
             case "tiered" -> new Tiered().run();
             case "schemas" -> new Schemas().run();

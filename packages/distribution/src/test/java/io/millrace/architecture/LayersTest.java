@@ -169,6 +169,7 @@ class LayersTest {
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "broker\\.verdict\\..*",
+                "broker\\.api\\.share\\.GroupRedrive.*",
                 "metadata\\.repair\\.(MovePlan|MoveRequest).*",
                 "broker\\.admin\\.(Move|CancelMoves|DescribeMoves)Operation.*",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",

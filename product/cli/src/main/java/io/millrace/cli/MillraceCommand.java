@@ -1,6 +1,5 @@
 package io.millrace.cli;
 
-import io.millrace.cli.group.QueueCommand;
 import io.millrace.cli.acl.AclCommand;
 import io.millrace.cli.bench.BenchCommand;
 import io.millrace.cli.cluster.ClusterCommand;
@@ -10,6 +9,7 @@ import io.millrace.cli.config.ConfigCommand;
 import io.millrace.cli.context.ContextCommand;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.group.GroupCommand;
+import io.millrace.cli.group.QueueCommand;
 import io.millrace.cli.log.LogCommand;
 import io.millrace.cli.migration.BackupCommand;
 import io.millrace.cli.migration.MigrateCommand;
@@ -40,7 +40,8 @@ import picocli.CommandLine.Option;
             ReplayCommand.class,
             SqlCommand.class,
             TopicCommand.class,
-            GroupCommand.class, QueueCommand.class,
+            GroupCommand.class,
+            QueueCommand.class,
             SchemaCommand.class,
             ConfigCommand.class,
             TransactionCommand.class,

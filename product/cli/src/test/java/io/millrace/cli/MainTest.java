@@ -152,7 +152,7 @@ class MainTest {
 
         assertThat(err.toString())
                 .contains(
-                        "start, produce, consume, replay, topic, group, schema, config, transaction, cluster, user, acl, quota, migrate, backup, restore, log, bench")
+                        "start, produce, consume, replay, sql, topic, group, queue, schema, config, transaction, cluster, user, acl, quota, migrate, backup, restore, log, bench")
                 .contains("millrace --help");
     }
 

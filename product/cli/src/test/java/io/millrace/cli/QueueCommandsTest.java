@@ -1,37 +1,38 @@
 package io.millrace.cli;
 
-import org.apache.kafka.clients.consumer.AcknowledgeType;
-import org.apache.kafka.clients.admin.Admin;
-import org.junit.jupiter.api.AfterAll;
-import java.util.ArrayList;
-import org.junit.jupiter.api.BeforeAll;
-import io.millrace.server.BrokerServer;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
-import java.time.Duration;
-import io.millrace.cli.command.ExitCode;
-import java.util.HashMap;
-import java.net.http.HttpClient;
-import java.io.IOException;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import org.apache.kafka.clients.producer.KafkaProducer;
-import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.server.BrokerServer;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.nio.file.Path;
-import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
-import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
-import org.apache.kafka.common.TopicPartition;
-import java.net.URI;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Sets up queues with the command, and works on them with Kafka's share consumer. A group has the name of its topic. */
 @Timeout(300)
@@ -45,12 +46,26 @@ class QueueCommandsTest {
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
         data = directory;
-        broker = InProcessCommands.broker(data, Map.of("num.partitions", "1", "console.listen", "0", "group.share.min.heartbeat.interval.ms", "200", "group.share.heartbeat.interval.ms", "200", "group.share.assignment.interval.ms", "0"));
+        broker = InProcessCommands.broker(
+                data,
+                Map.of(
+                        "num.partitions",
+                        "1",
+                        "console.listen",
+                        "0",
+                        "group.share.min.heartbeat.interval.ms",
+                        "200",
+                        "group.share.heartbeat.interval.ms",
+                        "200",
+                        "group.share.assignment.interval.ms",
+                        "0"));
         commands = InProcessCommands.of(broker);
     }
 
     @AfterAll
-    void stop() { broker.close(); }
+    void stop() {
+        broker.close();
+    }
 
     @Test
     void failedJobHoldsUpOnlyItsKeyAndKeepsItsTimeOverARestart() throws Exception {
@@ -61,7 +76,8 @@ class QueueCommandsTest {
         stop();
         start(data);
 
-        InProcessCommands.eventually(() -> assertThat(commands.run("group describe mails")).containsPattern("mails +0 +a +2 +0 +1 +20"));
+        InProcessCommands.eventually(
+                () -> assertThat(commands.run("group describe mails")).containsPattern("mails +0 +a +2 +0 +1 +20"));
         assertThat(nextDueMs("mails")).isBetween(dueMs - 100, dueMs + 100);
         String verdict = "Records with the key a that wait for offset 0 of mails-0: 2";
         assertThat(commands.run("doctor --group mails --observe 1")).contains(verdict);
@@ -86,9 +102,12 @@ class QueueCommandsTest {
         commands.run("config set --group jobs errors.deadletterqueue.copy.record.enable=false");
         produce("jobs", "a1", "a2", "b1", "a3");
         assertThat(work("jobs", 4, "a.", AcknowledgeType.REJECT)).hasSize(4);
-        InProcessCommands.eventually(() -> assertThat(commands.run("group describe jobs --json")).contains("\"start\":4"));
+        InProcessCommands.eventually(
+                () -> assertThat(commands.run("group describe jobs --json")).contains("\"start\":4"));
         try (Admin admin = Admin.create(client())) {
-            admin.deleteRecords(Map.of(new TopicPartition("jobs", 0), RecordsToDelete.beforeOffset(1))).all().get();
+            admin.deleteRecords(Map.of(new TopicPartition("jobs", 0), RecordsToDelete.beforeOffset(1)))
+                    .all()
+                    .get();
         }
 
         assertThat(commands.run("queue redrive jobs --dry-run")).contains("this gives 2 records");
@@ -97,7 +116,8 @@ class QueueCommandsTest {
         start(data);
         assertThat(work("jobs", 2, "a3", AcknowledgeType.REJECT)).containsExactly("a2#1", "a3#1");
 
-        InProcessCommands.eventually(() -> assertThat(commands.run("group describe jobs --json")).contains("\"start\":4"));
+        InProcessCommands.eventually(
+                () -> assertThat(commands.run("group describe jobs --json")).contains("\"start\":4"));
         assertThat(commands.run("queue redrive jobs --json")).contains("\"returned\":1,\"skipped\":3");
         assertThat(work("jobs", 1, "", AcknowledgeType.ACCEPT)).containsExactly("a3#1");
         assertThat(commands.run("queue redrive jobs")).contains("Gave 0 records");
@@ -105,30 +125,47 @@ class QueueCommandsTest {
 
     @Test
     void invalidOptionsCreateNothing() {
-        assertThat(commands.run(ExitCode.USAGE, "queue create bad --topic bad --backoff 5")).contains("--backoff");
-        assertThat(commands.run(ExitCode.USAGE, "queue create bad --topic bad --dead-letters bad2")).contains("dlq.");
-        assertThat(commands.run(ExitCode.FAILED, "queue create bad --topic bad --attempts 99")).contains("between");
+        assertThat(commands.run(ExitCode.USAGE, "queue create bad --topic bad --backoff 5"))
+                .contains("--backoff");
+        assertThat(commands.run(ExitCode.USAGE, "queue create bad --topic bad --dead-letters bad2"))
+                .contains("dlq.");
+        assertThat(commands.run(ExitCode.FAILED, "queue create bad --topic bad --attempts 99"))
+                .contains("between");
         assertThat(commands.run(ExitCode.FAILED, "queue redrive bad")).contains("has no dead-letter topic");
         assertThat(commands.run("topic list")).doesNotContain("bad");
     }
 
     private long nextDueMs(String group) throws IOException {
-        return new JsonMapper().readTree(commands.run("group describe --json " + group)).at("/partitions/0/waits/nextDueMs").asLong();
+        return new JsonMapper()
+                .readTree(commands.run("group describe --json " + group))
+                .at("/partitions/0/waits/nextDueMs")
+                .asLong();
     }
 
     private String groupPage(String group) {
-        URI page = URI.create("http://127.0.0.1:" + broker.consoleAddress().orElseThrow().getPort() + "/api/group?group=" + group);
+        URI page = URI.create("http://127.0.0.1:"
+                + broker.consoleAddress().join().orElseThrow().getPort() + "/api/group?group=" + group);
         try (HttpClient http = HttpClient.newHttpClient()) {
-            return http.sendAsync(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofString()).join().body();
+            return http.sendAsync(
+                            HttpRequest.newBuilder(page)
+                                    .header("Authorization", "Bearer none")
+                                    .build(),
+                            HttpResponse.BodyHandlers.ofString())
+                    .join()
+                    .body();
         }
     }
 
-    private Map<String, Object> client() { return new HashMap<>(Map.of("bootstrap.servers", InProcessCommands.address(broker))); }
+    private Map<String, Object> client() {
+        return new HashMap<>(Map.of("bootstrap.servers", InProcessCommands.address(broker)));
+    }
 
     /** The first character of a job is its key. */
     private void produce(String topic, String... jobs) {
         try (var producer = new KafkaProducer<>(client(), new StringSerializer(), new StringSerializer())) {
-            for (String job : jobs) { var _ = producer.send(new ProducerRecord<>(topic, job.substring(0, 1), job)); }
+            for (String job : jobs) {
+                var _ = producer.send(new ProducerRecord<>(topic, job.substring(0, 1), job));
+            }
         }
     }
 

@@ -76,7 +76,7 @@ record ConsoleRoutes(LagHistory history) {
             case "reset-offsets" -> new OffsetReset(view).run(request);
             case "configure-group" -> new GroupsPage(view, history).configure(request);
             case "redrive" -> new GroupsPage(view, history).redrive(request);
-case "delete-group" -> new GroupsPage(view, history).delete(request);
+            case "delete-group" -> new GroupsPage(view, history).delete(request);
             case "configure-broker" -> new BrokerConfigPage(view).configure(request);
             case "rebalance" -> new MovesPage(view).rebalance(request);
             case "drain" -> new MovesPage(view).drain(request);

@@ -1,7 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.broker.api.share.ListDeadLettersOperation;
-import io.millrace.broker.api.share.RedriveOperation;
 import io.millrace.broker.activity.BrokerActivity;
 import io.millrace.broker.activity.VerifyOperation;
 import io.millrace.broker.admin.AdoptOperation;
@@ -15,6 +13,8 @@ import io.millrace.broker.admin.MoveOperation;
 import io.millrace.broker.admin.PinOperation;
 import io.millrace.broker.admin.UndeleteOperation;
 import io.millrace.broker.api.share.AwaitRecordsOperation;
+import io.millrace.broker.api.share.ListDeadLettersOperation;
+import io.millrace.broker.api.share.RedriveOperation;
 import io.millrace.broker.api.share.ShareCountsOperation;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -46,12 +46,12 @@ final class OperationTable {
         all.add(new FreeTopicOperation(log, settings.deleteTopics()));
         all.add(new GiveUpOperation(brokers.replication()));
         all.add(new ListDeadLettersOperation(shares.requests()));
-all.add(new MaintenanceOperation(log));
+        all.add(new MaintenanceOperation(log));
         all.add(new MoveOperation(log, false));
         all.add(new MoveOperation(log, true));
         all.add(new PinOperation(log));
         all.add(new RedriveOperation(shares.states(), shares.requests()));
-all.add(new RegistryOperation(extensions.registry()));
+        all.add(new RegistryOperation(extensions.registry()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new UndeleteOperation(log));
         for (VerifyOperation.Target target : VerifyOperation.Target.values()) {

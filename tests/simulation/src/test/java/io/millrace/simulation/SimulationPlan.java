@@ -36,8 +36,8 @@ record SimulationPlan(
         DAMAGED_BATCHES,
         FILE_FAULTS,
         SHARE_GROUP,
-/** The share group has a back-off, a delay or key order. */
-WAITING_RECORDS
+        /** The share group has a back-off, a delay or key order. */
+        WAITING_RECORDS
     }
 
     static SimulationPlan random(Random random, Set<Extra> extras) {
@@ -67,7 +67,7 @@ WAITING_RECORDS
             case DAMAGED_BATCHES -> seed % 2 != 1;
             case FILE_FAULTS -> seed % 4 != 2;
             case SHARE_GROUP -> seed < FIRST_SHARE_GROUP_SEED;
-case WAITING_RECORDS -> seed < FIRST_SHARE_GROUP_SEED || seed % 3 == 0;
+            case WAITING_RECORDS -> seed < FIRST_SHARE_GROUP_SEED || seed % 3 == 0;
         });
         return extras;
     }

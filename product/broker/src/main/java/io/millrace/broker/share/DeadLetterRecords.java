@@ -156,7 +156,10 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, Tier
                         "message",
                         letters.isRejected()
                                 ? "Offset rejected by client."
-                                : "Offset delivery count exceeded the threshold."), new RecordHeader(DeadLetterSettings.TOPIC_ID_HEADER, partition.id().topicId().toString().getBytes(UTF_8))));
+                                : "Offset delivery count exceeded the threshold."),
+                new RecordHeader(
+                        DeadLetterSettings.TOPIC_ID_HEADER,
+                        partition.id().topicId().toString().getBytes(UTF_8))));
     }
 
     private static Header header(String name, String value) {

@@ -17,12 +17,12 @@ import org.apache.kafka.common.config.ConfigResource;
  */
 public record DeadLetterSettings(String topic, boolean copiesRecords, String prefix, boolean createsTopic) {
     /** Starts the names of Kafka's headers of a dead letter. */
-public static final String HEADER_PREFIX = "__dlq.errors.";
+    public static final String HEADER_PREFIX = "__dlq.errors.";
 
-/** Tells the topic of a letter's record from a later one with the same name. */
-public static final String TOPIC_ID_HEADER = "millrace.dlq.topic.id";
+    /** Tells the topic of a letter's record from a later one with the same name. */
+    public static final String TOPIC_ID_HEADER = "millrace.dlq.topic.id";
 
-private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
+    private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
 
     /** The settings of the broker, which can change for all brokers of the cluster while they run. */
     public record Defaults(String prefix, boolean createsTopic) {

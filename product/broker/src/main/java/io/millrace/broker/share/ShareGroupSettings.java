@@ -6,7 +6,7 @@ import io.millrace.coordinator.share.delivery.WaitPolicy;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.QueueConfigs;
+import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -59,11 +59,11 @@ public record ShareGroupSettings(
 
     private static WaitPolicy waits(Map<String, String> own) {
         return new WaitPolicy(
-                (Long) value(QueueConfigs.BACKOFF_MS, own),
-                (Long) value(QueueConfigs.BACKOFF_MAX_MS, own),
-                (Long) value(QueueConfigs.DELAY_MS, own),
-                value(QueueConfigs.ORDER, own).equals("key"),
-                (Integer) value(QueueConfigs.WAITING_RECORDS_MAX, own));
+                (Long) value(Queues.BACKOFF_MS, own),
+                (Long) value(Queues.BACKOFF_MAX_MS, own),
+                (Long) value(Queues.DELAY_MS, own),
+                value(Queues.ORDER, own).equals("key"),
+                (Integer) value(Queues.WAITING_RECORDS_MAX, own));
     }
 
     private static Object value(ConfigKey key, Map<String, String> own) {

@@ -1,9 +1,5 @@
 package io.millrace.broker.share;
 
-import java.util.Optional;
-import io.millrace.coordinator.share.delivery.Redrive;
-import io.millrace.protocol.operation.RedriveCounts;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.SharePartitionKey;
@@ -12,12 +8,16 @@ import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.coordinator.share.delivery.DeadLetters;
+import io.millrace.coordinator.share.delivery.Redrive;
 import io.millrace.coordinator.share.delivery.ShareDeliveries;
+import io.millrace.protocol.operation.RedriveCounts;
+import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
@@ -50,8 +50,8 @@ public final class SharePartition {
     private final WaitingMemory memory;
     private final WaitingFetches waiters;
     /** Completes when the state is loaded, or this object is closed. */
-private final CompletableFuture<Void> loadEnded = new CompletableFuture<>();
-/** Null until the state is loaded. */
+    private final CompletableFuture<Void> loadEnded = new CompletableFuture<>();
+    /** Null until the state is loaded. */
     private @Nullable ShareDeliveries deliveries;
 
     private int stateEpoch;
@@ -117,7 +117,7 @@ private final CompletableFuture<Void> loadEnded = new CompletableFuture<>();
                     environment.clock().get());
             waiters.wakeAll();
             writeDeadLetters();
-loadEnded.complete(null);
+            loadEnded.complete(null);
         }
     }
 
@@ -232,33 +232,41 @@ loadEnded.complete(null);
     }
 
     /** Describes the records that wait for a time or a key. Empty before the state is loaded. */
-Optional<ShareWaits> waits() {
-synchronized (lock) {
-ShareDeliveries current = deliveries;
-if (closed || current == null) { return Optional.empty(); }
-ShareWaits waits = reader.waits(current, configure(current).isolation());
-changed(current);
-return Optional.of(waits);
-}
-}
+    Optional<ShareWaits> waits() {
+        synchronized (lock) {
+            ShareDeliveries current = deliveries;
+            if (closed || current == null) {
+                return Optional.empty();
+            }
+            ShareWaits waits = reader.waits(current, configure(current).isolation());
+            changed(current);
+            return Optional.of(waits);
+        }
+    }
 
-/** Takes dead letters back. Completes when that is stored, or fails with the exception of a Kafka error. */
-public CompletableFuture<RedriveCounts> redrive(Redrive redrive) {
-return loadEnded.thenComposeAsync(_ -> redriveLoaded(redrive), environment.blocking());
-}
+    /** Takes dead letters back. Completes when that is stored, or fails with the exception of a Kafka error. */
+    public CompletableFuture<RedriveCounts> redrive(Redrive redrive) {
+        return loadEnded.thenComposeAsync(_ -> redriveLoaded(redrive), environment.blocking());
+    }
 
-private CompletableFuture<RedriveCounts> redriveLoaded(Redrive redrive) {
-synchronized (lock) {
-ShareDeliveries current = deliveries;
-if (closed || current == null) { throw Errors.COORDINATOR_NOT_AVAILABLE.exception("The state of the group is not loaded."); }
-var _ = configure(current);
-Redrive.Result result = redrive.applyTo(current, redrives, environment.clock().get().wallMs());
-redrives = result.redrives();
-return store(current).thenApply(error -> { toClient(error).maybeThrow(); return result.counts(); });
-}
-}
+    private CompletableFuture<RedriveCounts> redriveLoaded(Redrive redrive) {
+        synchronized (lock) {
+            ShareDeliveries current = deliveries;
+            if (closed || current == null) {
+                throw Errors.COORDINATOR_NOT_AVAILABLE.exception("The state of the group is not loaded.");
+            }
+            var _ = configure(current);
+            Redrive.Result result =
+                    redrive.applyTo(current, redrives, environment.clock().get().wallMs());
+            redrives = result.redrives();
+            return store(current).thenApply(error -> {
+                toClient(error).maybeThrow();
+                return result.counts();
+            });
+        }
+    }
 
-private static Errors toClient(Errors writeError) {
+    private static Errors toClient(Errors writeError) {
         return switch (writeError) {
             case FENCED_LEADER_EPOCH, FENCED_STATE_EPOCH -> Errors.NOT_LEADER_OR_FOLLOWER;
             case NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, NETWORK_EXCEPTION -> Errors.COORDINATOR_NOT_AVAILABLE;
@@ -415,7 +423,9 @@ private static Errors toClient(Errors writeError) {
     void closeWhenWritten(Runnable afterwards) {
         synchronized (lock) {
             onUnused = afterwards;
-if (closed) { close(); } else if ( deliveries != null && deliveries.nextDueMs() != Long.MAX_VALUE) {
+            if (closed) {
+                close();
+            } else if (deliveries != null && deliveries.nextDueMs() != Long.MAX_VALUE) {
                 var _ = writer.write(); // waits that a fetch or the load has started must not start again
             }
             closeIfUnused();
@@ -441,7 +451,7 @@ if (closed) { close(); } else if ( deliveries != null && deliveries.nextDueMs() 
     void close() {
         synchronized (lock) {
             closed = true;
-loadEnded.complete(null);
+            loadEnded.complete(null);
             memory.count(0);
             expiry.clear();
             waiters.stopWatching();

@@ -1,24 +1,23 @@
 package io.millrace.broker.share;
 
-import io.millrace.system.SequentialTasks;
-import org.apache.kafka.common.protocol.Errors;
-import java.util.concurrent.Executor;
-import java.util.Optional;
-import io.millrace.coordinator.share.delivery.ShareDeliveries;
+import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.delivery.ShareDeliveries;
 import io.millrace.protocol.operation.ShareWaits;
-import com.google.common.util.concurrent.MoreExecutors;
-import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.protocol.state.HeapSizes;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.replication.partition.Partition;
+import io.millrace.system.SequentialTasks;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.PMap;
 
@@ -29,16 +28,16 @@ public final class SharePartitions {
 
     private final ShareEnvironment environment;
     private final StateBudget budget;
-/** Runs one report of stored state at a time, because its copy is outside the budget. */
-private final Executor reports;
+    /** Runs one report of stored state at a time, because its copy is outside the budget. */
+    private final Executor reports;
 
     private final Map<SharePartitionKey, SharePartition> partitions = new ConcurrentHashMap<>();
 
     /** @param budget counts the partitions. {@link ShareSessions} asks it for room */
     public SharePartitions(ShareEnvironment environment, StateBudget budget) {
         this.budget = budget;
-SequentialTasks sequence = new SequentialTasks();
-this.reports = task -> sequence.run(environment.blocking(), task);
+        SequentialTasks sequence = new SequentialTasks();
+        this.reports = task -> sequence.run(environment.blocking(), task);
         this.environment = environment;
     }
 
@@ -84,24 +83,43 @@ this.reports = task -> sequence.run(environment.blocking(), task);
     }
 
     /** Describes the records that wait for a time or a key; empty if the group has no such policy, or no state. Does not block the caller. */
-public CompletableFuture<Optional<ShareWaits>> waits(SharePartitionKey key, Partition partition) {
-if (!settings(key.groupId()).limits().waits().isEnabled()) { return CompletableFuture.completedFuture(Optional.empty()); }
-return CompletableFuture.supplyAsync(() -> Optional.ofNullable(partitions.get(key)).filter(open -> open.isCurrent(partition)).flatMap(SharePartition::waits), environment.blocking())
-.thenCompose(waits -> waits.isPresent() ? CompletableFuture.completedFuture(waits) : storedWaits(key, partition));
-}
+    public CompletableFuture<Optional<ShareWaits>> waits(SharePartitionKey key, Partition partition) {
+        if (!settings(key.groupId()).limits().waits().isEnabled()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return CompletableFuture.supplyAsync(
+                        () -> Optional.ofNullable(partitions.get(key))
+                                .filter(open -> open.isCurrent(partition))
+                                .flatMap(SharePartition::waits),
+                        environment.blocking())
+                .thenCompose(waits ->
+                        waits.isPresent() ? CompletableFuture.completedFuture(waits) : storedWaits(key, partition));
+    }
 
-/** Without members, the report works on a copy of the stored state. */
-private CompletableFuture<Optional<ShareWaits>> storedWaits(SharePartitionKey key, Partition partition) {
-return environment.states().submit(new ShareStateRequest.Read(key, partition.leaderEpoch())).thenApplyAsync(result -> {
-ShareState state = result.state();
-if (result.error() != Errors.NONE || state.startOffset() == ShareState.NO_OFFSET) { return Optional.empty(); }
-ShareGroupSettings settings = settings(key.groupId());
-var copy = new ShareDeliveries(state.startOffset(), state.batches(), settings.limits(), environment.clock().get());
-return Optional.of(new ShareReader(partition, environment, () -> {}).waits(copy, settings.isolation()));
-}, reports);
-}
+    /** Without members, the report works on a copy of the stored state. */
+    private CompletableFuture<Optional<ShareWaits>> storedWaits(SharePartitionKey key, Partition partition) {
+        return environment
+                .states()
+                .submit(new ShareStateRequest.Read(key, partition.leaderEpoch()))
+                .thenApplyAsync(
+                        result -> {
+                            ShareState state = result.state();
+                            if (result.error() != Errors.NONE || state.startOffset() == ShareState.NO_OFFSET) {
+                                return Optional.empty();
+                            }
+                            ShareGroupSettings settings = settings(key.groupId());
+                            var copy = new ShareDeliveries(
+                                    state.startOffset(),
+                                    state.batches(),
+                                    settings.limits(),
+                                    environment.clock().get());
+                            return Optional.of(new ShareReader(partition, environment, () -> {})
+                                    .waits(copy, settings.isolation()));
+                        },
+                        reports);
+    }
 
-/** A topic as one share group reads it. */
+    /** A topic as one share group reads it. */
     public record GroupTopic(String group, String topic) {}
 
     /** Counts unfinished records by group and topic, for groups with members. May wait for a disk. */

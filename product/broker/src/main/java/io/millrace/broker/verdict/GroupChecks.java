@@ -1,11 +1,11 @@
 package io.millrace.broker.verdict;
 
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.ClientRow;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.broker.verdict.GroupFacts.Progress;
+import io.millrace.protocol.operation.ShareWaits;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -35,12 +35,14 @@ public record GroupChecks(Diagnosis diagnosis, GroupFacts group) {
             List<Progress> known,
             Set<TopicPartition> leaderless,
             Set<TopicPartition> unknown,
-            ToLongFunction<TopicPartition> stableOffset, Map<TopicPartition, ShareWaits> waits) {
-/** Whether the group stays at its offset because no member may get that record yet. */
-private boolean isWaiting(Progress at) {
-ShareWaits found = waits.get(at.id());
-return found != null && found.includesOldest();
-}}
+            ToLongFunction<TopicPartition> stableOffset,
+            Map<TopicPartition, ShareWaits> waits) {
+        /** Whether the group stays at its offset because no member may get that record yet. */
+        private boolean isWaiting(Progress at) {
+            ShareWaits found = waits.get(at.id());
+            return found != null && found.includesOldest();
+        }
+    }
 
     public void run(ClusterFacts cluster, Supplier<Observation> observation) {
         diagnosis.check("members", this::members);
@@ -90,7 +92,7 @@ return found != null && found.includesOldest();
                                 && each.committed() < each.log().start()),
                 "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
         QueueChecks.explain(diagnosis, seen.waits());
-List<Progress> behind = seen.known().stream()
+        List<Progress> behind = seen.known().stream()
                 .filter(Progress::isBehind)
                 .sorted(Comparator.comparing(each -> each.id().toString()))
                 .toList();
@@ -104,7 +106,9 @@ List<Progress> behind = seen.known().stream()
                 "Partitions with records in which the group has no offset",
                 ids(behind, each -> each.committed() < 0),
                 "The lag does not include them. A consumer may fail before its first commit, or wait for new records.");
-        List<Progress> stuck = behind.stream().filter(each -> each.isUnchanged() && !seen.isWaiting(each)).toList();
+        List<Progress> stuck = behind.stream()
+                .filter(each -> each.isUnchanged() && !seen.isWaiting(each))
+                .toList();
         if (group.isStandalone() && !stuck.isEmpty()) {
             return withoutMembers(stuck);
         }

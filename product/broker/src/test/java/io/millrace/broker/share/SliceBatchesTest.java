@@ -1,13 +1,11 @@
 package io.millrace.broker.share;
 
-import java.util.Random;
-import io.millrace.coordinator.share.delivery.RecordFacts;
-import org.apache.kafka.common.utils.Utils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.delivery.AcquiredRange;
 import io.millrace.coordinator.share.delivery.DeliveryLimits;
+import io.millrace.coordinator.share.delivery.RecordFacts;
 import io.millrace.coordinator.share.delivery.ShareDeliveries;
 import io.millrace.storage.LogSlice;
 import java.io.IOException;
@@ -17,11 +15,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -86,31 +86,37 @@ class SliceBatchesTest {
     }
 
     @ParameterizedTest
-@ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
-void sendsOnlyTheAcquiredRecordsOfABatch(String codec) throws IOException {
-Random random = new Random(1);
-SimpleRecord[] records = new SimpleRecord[200];
-for (int i = 0; i < records.length; i++) {
-byte[] value = new byte[1_000];
-random.nextBytes(value);
-records[i] = new SimpleRecord(5_000 - i, new byte[] {(byte) i}, value);
-}
-MemoryRecords batch = MemoryRecords.withTransactionalRecords(Compression.of(codec).build(), 7, (short) 0, 0, records);
-try (FileChannel channel = FileChannel.open(Files.write(folder.resolve("segment"), Utils.toArray(batch.buffer())))) {
-SliceBatches slice = SliceBatches.of(new LogSlice(channel, 0, batch.sizeInBytes(), 200, () -> {}, _ -> {}));
+    @ValueSource(strings = {"none", "gzip", "snappy", "lz4", "zstd"})
+    void sendsOnlyTheAcquiredRecordsOfABatch(String codec) throws IOException {
+        Random random = new Random(1);
+        SimpleRecord[] records = new SimpleRecord[200];
+        for (int i = 0; i < records.length; i++) {
+            byte[] value = new byte[1_000];
+            random.nextBytes(value);
+            records[i] = new SimpleRecord(5_000 - i, new byte[] {(byte) i}, value);
+        }
+        MemoryRecords batch =
+                MemoryRecords.withTransactionalRecords(Compression.of(codec).build(), 7, (short) 0, 0, records);
+        try (FileChannel channel =
+                FileChannel.open(Files.write(folder.resolve("segment"), Utils.toArray(batch.buffer())))) {
+            SliceBatches slice = SliceBatches.of(new LogSlice(channel, 0, batch.sizeInBytes(), 200, () -> {}, _ -> {}));
 
-var sent = (MemoryRecords) TrimmedBatches.of(slice, List.of(new AcquiredRange(3, 4, 1), new AcquiredRange(199, 199, 2)));
+            var sent = (MemoryRecords)
+                    TrimmedBatches.of(slice, List.of(new AcquiredRange(3, 4, 1), new AcquiredRange(199, 199, 2)));
 
-assertThat(sent.sizeInBytes()).isLessThan(3_200);
-assertThat(sent.batches()).singleElement().matches(each -> each.isValid() && each.isTransactional());
-assertThat(sent.records()).map(each -> each.offset()).containsExactly(3L, 4L, 199L);
-assertThat(sent.records()).map(each -> new SimpleRecord(each)).containsExactly(records[3], records[4], records[199]);
-assertThat(TrimmedBatches.of(slice, List.of(new AcquiredRange(0, 199, 1)))).isInstanceOf(LogSlice.class);
-assertThat(new SliceFacts(slice).apply(3)).isEqualTo(new RecordFacts("0x03", 4_997));
-}
-}
+            assertThat(sent.sizeInBytes()).isLessThan(3_200);
+            assertThat(sent.batches()).singleElement().matches(each -> each.isValid() && each.isTransactional());
+            assertThat(sent.records()).map(each -> each.offset()).containsExactly(3L, 4L, 199L);
+            assertThat(sent.records())
+                    .map(each -> new SimpleRecord(each))
+                    .containsExactly(records[3], records[4], records[199]);
+            assertThat(TrimmedBatches.of(slice, List.of(new AcquiredRange(0, 199, 1))))
+                    .isInstanceOf(LogSlice.class);
+            assertThat(new SliceFacts(slice).apply(3)).isEqualTo(new RecordFacts("0x03", 4_997));
+        }
+    }
 
-private void append(String codec, long firstOffset, long lastOffset, long... offsets) {
+    private void append(String codec, long firstOffset, long lastOffset, long... offsets) {
         try (var builder = MemoryRecords.builder(
                 ByteBuffer.allocate(1_000), Compression.of(codec).build(), TimestampType.CREATE_TIME, firstOffset)) {
             for (long offset : offsets) {

@@ -1,17 +1,16 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.cli.command.AdminCommand;
-import org.apache.kafka.common.GroupType;
-import io.millrace.protocol.operation.ShareCounts;
-import io.millrace.protocol.operation.ShareWaits;
 import static io.millrace.cli.command.AdminCommand.describePartitions;
 
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.verdict.GroupChecks;
 import io.millrace.broker.verdict.GroupFacts.Progress;
+import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.report.LogOffsets;
 import io.millrace.cli.report.ReportedLag;
+import io.millrace.protocol.operation.ShareCounts;
+import io.millrace.protocol.operation.ShareWaits;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InterruptException;
@@ -49,8 +49,12 @@ record GroupObserver(Admin admin, ExaminedGroup group, Consumer<String> progress
         }
         Map<TopicPartition, Long> stable = logs.list(OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
         Map<TopicPartition, ShareWaits> waits = group.facts().type() == GroupType.SHARE
-? AdminCommand.operations(admin).find(ShareCounts.TYPE, new ShareCounts.Request(group.id(), List.copyOf(led))).map(ShareCounts::waitsByPartition).orElse(Map.of()) : Map.of();
-return new GroupChecks.Observation(known, leaderless, Set.of(), id -> stable.getOrDefault(id, 0L), waits);
+                ? AdminCommand.operations(admin)
+                        .find(ShareCounts.TYPE, new ShareCounts.Request(group.id(), List.copyOf(led)))
+                        .map(ShareCounts::waitsByPartition)
+                        .orElse(Map.of())
+                : Map.of();
+        return new GroupChecks.Observation(known, leaderless, Set.of(), id -> stable.getOrDefault(id, 0L), waits);
     }
 
     private static List<Progress> compare(

@@ -2,11 +2,11 @@ package io.millrace.cli.group;
 
 import io.millrace.cli.command.CommandGroup;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code millrace queue}. */
-@Command(name = "queue", header = "Set up a share group that retries; redrive its dead letters.",
+@Command(
+        name = "queue",
+        header = "Set up a share group that retries; redrive its dead letters.",
         subcommands = {QueueCreateCommand.class, QueueRedriveCommand.class},
         footer = """
             A queue is a share group. 'millrace group' describes, resets and deletes it.

@@ -1,41 +1,45 @@
 package io.millrace.cli.group;
 
-import org.apache.kafka.clients.admin.Admin;
 import io.millrace.cli.command.AdminCommand;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
-import java.util.ArrayList;
-import org.apache.kafka.common.errors.AuthorizationException;
-import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.cli.command.CliException;
-import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.common.config.ConfigResource;
-import io.millrace.metadata.config.keys.GroupConfigs;
-import org.apache.kafka.common.GroupType;
 import io.millrace.cli.output.JsonText;
+import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
+import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.config.keys.GroupConfigs.Queues;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.regex.Matcher;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.jspecify.annotations.Nullable;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.regex.Pattern;
-import io.millrace.metadata.config.keys.QueueConfigs;
-import java.util.concurrent.TimeUnit;
-import org.apache.kafka.common.internals.Topic;
-import org.apache.kafka.common.config.TopicConfig;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.AlterConfigsOptions;
+import org.apache.kafka.clients.admin.Config;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace queue create}. */
-@Command(name = "create", header = "Set up a share group with back-off and a dead-letter topic.", description = """
+@Command(
+        name = "create",
+        header = "Set up a share group with back-off and a dead-letter topic.",
+        description = """
     The group reads committed records from the beginning. If it has settings already,
     only the given options change them. A TIME is 0, 500ms, 30s, 15m, 2h or 7d.\
-    """, footer = """
+    """,
+        footer = """
     Examples:
       millrace queue create workers --topic orders
       millrace queue create mails --backoff 10s --attempts 5 --order key\
@@ -49,25 +53,41 @@ final class QueueCreateCommand extends AdminCommand {
     String group = "";
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Create this topic for the jobs, unless it exists.")
-    @Nullable String topic;
+    @Nullable
+    String topic;
 
-    @Option(names = "--attempts", paramLabel = "N", description = "Deliveries before a record is given up. Default: 10.")
-    @Nullable String attempts;
+    @Option(
+            names = "--attempts",
+            paramLabel = "N",
+            description = "Deliveries before a record is given up. Default: 10.")
+    @Nullable
+    String attempts;
 
-    @Option(names = "--backoff", paramLabel = "TIME", description = "Wait after the first failure; it doubles. Default: 1s.")
-    @Nullable String backoff;
+    @Option(
+            names = "--backoff",
+            paramLabel = "TIME",
+            description = "Wait after the first failure; it doubles. Default: 1s.")
+    @Nullable
+    String backoff;
 
     @Option(names = "--max-backoff", paramLabel = "TIME", description = "Longest wait between attempts. Default: 15m.")
-    @Nullable String backoffMax;
+    @Nullable
+    String backoffMax;
 
     @Option(names = "--delay", paramLabel = "TIME", description = "Wait before the first delivery. Default: 0.")
-    @Nullable String delay;
+    @Nullable
+    String delay;
 
-    @Option(names = "--order", paramLabel = "ORDER", description = "none (default), or key: one record of a key at a time.")
-    @Nullable String order;
+    @Option(
+            names = "--order",
+            paramLabel = "ORDER",
+            description = "none (default), or key: one record of a key at a time.")
+    @Nullable
+    String order;
 
     @Option(names = "--dead-letters", paramLabel = "TOPIC", description = "The dead-letter topic. Default: dlq.GROUP.")
-    @Nullable String deadLetters;
+    @Nullable
+    String deadLetters;
 
     @Override
     protected void run(Admin admin) {
@@ -81,7 +101,10 @@ final class QueueCreateCommand extends AdminCommand {
         if (topic != null && create(admin, topic, Map.of())) {
             created.add(topic);
         }
-        if (create(admin, letters, Map.of(ENABLE, "true", TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE))) {
+        if (create(
+                admin,
+                letters,
+                Map.of(ENABLE, "true", TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE))) {
             created.add(letters);
         } else {
             enable(admin, letters);
@@ -91,34 +114,52 @@ final class QueueCreateCommand extends AdminCommand {
         created.forEach(name -> text.append("Created topic " + name + ".\n"));
         text.append("Group " + group + " has these settings:\n");
         settings.forEach((key, value) -> text.append("  " + key + '=' + value + '\n'));
-        text.append("Try it: millrace consume " + Objects.requireNonNullElse(topic, "TOPIC") + " --share " + group + '\n');
+        text.append(
+                "Try it: millrace consume " + Objects.requireNonNullElse(topic, "TOPIC") + " --share " + group + '\n');
         printTextOrJson(text.toString(), JsonText.object("group", group, "created", created, "config", settings));
     }
 
     private void requireShareGroup(Admin admin) {
-        if (await(admin.listGroups().valid()).stream().anyMatch(each -> each.groupId().equals(group) && !each.type().equals(Optional.of(GroupType.SHARE)))) {
+        if (await(admin.listGroups().valid()).stream()
+                .anyMatch(each -> each.groupId().equals(group) && !each.type().equals(Optional.of(GroupType.SHARE)))) {
             throw CliException.failed("Group '" + group + "' exists, and is not a share group. Choose another name.");
         }
     }
 
     /** Options override the settings of the group, and those override the defaults. */
     private Map<String, String> settings(Config present) {
-        Map<String, String> all = new TreeMap<>(Map.of("share.auto.offset.reset", "earliest", "share.isolation.level", "read_committed", ATTEMPTS, "10",
-                QueueConfigs.BACKOFF_MS.name(), "1000", GroupConfigs.DEAD_LETTER_TOPIC, "dlq." + group, GroupConfigs.DEAD_LETTER_COPY, "true"));
-        present.entries().stream().filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG && !entry.value().isEmpty()).forEach(entry -> all.put(entry.name(), entry.value()));
+        Map<String, String> all = new TreeMap<>(Map.of(
+                "share.auto.offset.reset",
+                "earliest",
+                "share.isolation.level",
+                "read_committed",
+                ATTEMPTS,
+                "10",
+                Queues.BACKOFF_MS.name(),
+                "1000",
+                GroupConfigs.DEAD_LETTER_TOPIC,
+                "dlq." + group,
+                GroupConfigs.DEAD_LETTER_COPY,
+                "true"));
+        present.entries().stream()
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_GROUP_CONFIG
+                        && !entry.value().isEmpty())
+                .forEach(entry -> all.put(entry.name(), entry.value()));
         Optional.ofNullable(attempts).ifPresent(value -> all.put(ATTEMPTS, value));
-        Optional.ofNullable(order).ifPresent(value -> all.put(QueueConfigs.ORDER.name(), value));
+        Optional.ofNullable(order).ifPresent(value -> all.put(Queues.ORDER.name(), value));
         Optional.ofNullable(deadLetters).ifPresent(value -> all.put(GroupConfigs.DEAD_LETTER_TOPIC, value));
-        Optional.ofNullable(backoff).ifPresent(value -> all.put(QueueConfigs.BACKOFF_MS.name(), millis("--backoff", value)));
-        Optional.ofNullable(backoffMax).ifPresent(value -> all.put(QueueConfigs.BACKOFF_MAX_MS.name(), millis("--max-backoff", value)));
-        Optional.ofNullable(delay).ifPresent(value -> all.put(QueueConfigs.DELAY_MS.name(), millis("--delay", value)));
+        Optional.ofNullable(backoff).ifPresent(value -> all.put(Queues.BACKOFF_MS.name(), millis("--backoff", value)));
+        Optional.ofNullable(backoffMax)
+                .ifPresent(value -> all.put(Queues.BACKOFF_MAX_MS.name(), millis("--max-backoff", value)));
+        Optional.ofNullable(delay).ifPresent(value -> all.put(Queues.DELAY_MS.name(), millis("--delay", value)));
         return all;
     }
 
     private static String millis(String option, String text) {
         Matcher time = TIME.matcher(text.equals("0") ? "0s" : text);
         if (!time.matches()) {
-            throw CliException.usage(option + ": invalid value '" + text + "'. Use a time such as 500ms, 30s, 15m, 2h or 7d.");
+            throw CliException.usage(
+                    option + ": invalid value '" + text + "'. Use a time such as 500ms, 30s, 15m, 2h or 7d.");
         }
         TimeUnit unit = switch (time.group(2)) {
             case "ms" -> TimeUnit.MILLISECONDS;
@@ -134,13 +175,19 @@ final class QueueCreateCommand extends AdminCommand {
     private void requireUsableName(Admin admin, String name) {
         String prefix = "dlq.";
         try {
-            String broker = await(admin.describeCluster().nodes()).iterator().next().idString();
-            prefix = config(admin, new ConfigResource(ConfigResource.Type.BROKER, broker)).get(BrokerShareGroupKeys.DEAD_LETTER_PREFIX).value();
+            String broker =
+                    await(admin.describeCluster().nodes()).iterator().next().idString();
+            prefix = config(admin, new ConfigResource(ConfigResource.Type.BROKER, broker))
+                    .get(BrokerShareGroupKeys.DEAD_LETTER_PREFIX)
+                    .value();
         } catch (AuthorizationException e) {
-            warn("You may not read " + BrokerShareGroupKeys.DEAD_LETTER_PREFIX + " of the brokers. Assuming its default.");
+            warn("You may not read " + BrokerShareGroupKeys.DEAD_LETTER_PREFIX
+                    + " of the brokers. Assuming its default.");
         }
         if (!Topic.isValid(name) || !name.startsWith(prefix) || name.startsWith("__") || name.equals(topic)) {
-            throw CliException.usage("'" + name + "' cannot be the dead-letter topic. Use --dead-letters with a valid topic name that starts with '" + prefix + "', and is not that of the jobs.");
+            throw CliException.usage("'" + name
+                    + "' cannot be the dead-letter topic. Use --dead-letters with a valid topic name that starts with '"
+                    + prefix + "', and is not that of the jobs.");
         }
     }
 
@@ -148,7 +195,8 @@ final class QueueCreateCommand extends AdminCommand {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, letters);
         Config present = config(admin, resource);
         if (present.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_COMPACT)) {
-            throw CliException.failed("Topic '" + letters + "' is compacted, so it would lose dead letters. Choose another one with --dead-letters.");
+            throw CliException.failed("Topic '" + letters
+                    + "' is compacted, so it would lose dead letters. Choose another one with --dead-letters.");
         }
         if (!Boolean.parseBoolean(present.get(ENABLE).value())) {
             set(admin, resource, Map.of(ENABLE, "true"), false);
@@ -159,7 +207,8 @@ final class QueueCreateCommand extends AdminCommand {
     private static boolean create(Admin admin, String name, Map<String, String> config) {
         boolean isNew = !allTopicNames(admin).contains(name);
         if (isNew) {
-            await(admin.createTopics(List.of(new NewTopic(name, Optional.empty(), Optional.empty()).configs(config))).all());
+            await(admin.createTopics(List.of(new NewTopic(name, Optional.empty(), Optional.empty()).configs(config)))
+                    .all());
         }
         return isNew;
     }
@@ -169,7 +218,12 @@ final class QueueCreateCommand extends AdminCommand {
     }
 
     private static void set(Admin admin, ConfigResource resource, Map<String, String> values, boolean validateOnly) {
-        List<AlterConfigOp> changes = values.entrySet().stream().map(each -> new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET)).toList();
-        await(admin.incrementalAlterConfigs(Map.of(resource, changes), new AlterConfigsOptions().validateOnly(validateOnly)).all());
+        List<AlterConfigOp> changes = values.entrySet().stream()
+                .map(each ->
+                        new AlterConfigOp(new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                .toList();
+        await(admin.incrementalAlterConfigs(
+                        Map.of(resource, changes), new AlterConfigsOptions().validateOnly(validateOnly))
+                .all());
     }
 }

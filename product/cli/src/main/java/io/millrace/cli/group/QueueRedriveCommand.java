@@ -1,11 +1,11 @@
 package io.millrace.cli.group;
 
-import org.apache.kafka.clients.admin.Admin;
+import io.millrace.broker.api.share.GroupRedrive;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.broker.api.share.GroupRedrive;
-import org.jspecify.annotations.Nullable;
 import io.millrace.protocol.operation.RedriveCounts;
+import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -24,20 +24,37 @@ final class QueueRedriveCommand extends AdminCommand {
     String group = "";
 
     @Option(names = "--topic", paramLabel = "TOPIC", description = "Only the records of this topic. Default: all.")
-    @Nullable String topic;
+    @Nullable
+    String topic;
 
     @Option(names = "--dry-run", description = "Only count the records.")
     boolean dryRun;
 
     @Override
     protected void run(Admin admin) {
-        if (topic != null) { describeTopic(admin, topic); }
-        GroupRedrive.Result result = new GroupRedrive(operations(admin), group, name -> topic == null || name.equals(topic), dryRun).run();
+        if (topic != null) {
+            describeTopic(admin, topic);
+        }
+        GroupRedrive.Result result =
+                new GroupRedrive(operations(admin), group, name -> topic == null || name.equals(topic), dryRun).run();
         RedriveCounts counts = result.counts();
-        printResult((dryRun ? "Nothing has changed. Without --dry-run, this gives " : "Gave ") + counts.returned() + (counts.returned() == 1 ? " record" : " records") + " back to group " + group + '.'
-                + (counts.skipped() > 0 ? " Letters that were handled before: " + counts.skipped() + '.' : "")
-                + (counts.deleted() > 0 ? " Letters whose record is deleted: " + counts.deleted() + '.' : ""),
-                "group", group, "returned", counts.returned(), "skipped", counts.skipped(), "deleted", counts.deleted(), "remaining", counts.remaining(), "applied", !dryRun);
+        printResult(
+                (dryRun ? "Nothing has changed. Without --dry-run, this gives " : "Gave ") + counts.returned()
+                        + (counts.returned() == 1 ? " record" : " records") + " back to group " + group + '.'
+                        + (counts.skipped() > 0 ? " Letters that were handled before: " + counts.skipped() + '.' : "")
+                        + (counts.deleted() > 0 ? " Letters whose record is deleted: " + counts.deleted() + '.' : ""),
+                "group",
+                group,
+                "returned",
+                counts.returned(),
+                "skipped",
+                counts.skipped(),
+                "deleted",
+                counts.deleted(),
+                "remaining",
+                counts.remaining(),
+                "applied",
+                !dryRun);
         result.problems().forEach(this::warn);
         if (counts.remaining() > 0) {
             throw CliException.failed("Letters that remain: " + counts.remaining() + ". Run the command again later.");

@@ -1,8 +1,5 @@
 package io.millrace.cli.group;
 
-import io.millrace.system.Amounts;
-import java.util.Locale;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
@@ -10,7 +7,10 @@ import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ReportedLag;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.ShareCounts;
+import io.millrace.protocol.operation.ShareWaits;
+import io.millrace.system.Amounts;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
 record ShareGroupReport(
         ShareGroupDescription group,
         Map<TopicPartition, SharePartitionOffsetInfo> offsets,
-        Map<TopicPartition, ShareCounts.Counts> counts, Map<TopicPartition, ShareWaits> waits,
+        Map<TopicPartition, ShareCounts.Counts> counts,
+        Map<TopicPartition, ShareWaits> waits,
         ReportedLag reported) {
     static ShareGroupReport of(Admin admin, Consumer<String> warnings, ShareGroupDescription group) {
         String groupId = group.groupId();
@@ -44,7 +45,8 @@ record ShareGroupReport(
             warnings.accept("Cannot get the locked records from the brokers " + counts.missingBrokers()
                     + ". See: millrace cluster status");
         }
-        return new ShareGroupReport(group, offsets, counts.byPartition(), counts.waitsByPartition(), ReportedLag.read(admin, groupId));
+        return new ShareGroupReport(
+                group, offsets, counts.byPartition(), counts.waitsByPartition(), ReportedLag.read(admin, groupId));
     }
 
     private long members(TopicPartition partition) {
@@ -88,21 +90,42 @@ record ShareGroupReport(
                 count(partition, ShareCounts.Counts::locked),
                 count(partition, ShareCounts.Counts::delivered),
                 count(partition, ShareCounts.Counts::waiting)));
-        return header + table.text() + (waits.isEmpty() ? "" : waitsText()); }
+        return header + table.text() + (waits.isEmpty() ? "" : waitsText());
+    }
 
-private String waitsText() {
-var times = new Table("TOPIC", "PARTITION", "RETRYING", "DELAYED", "HELD", "NEXT DUE", "LAST DUE", "LIMIT");
-var keys = new Table("TOPIC", "PARTITION", "KEY", "HELD", "BY OFFSET", "FAILURES", "DUE");
-waits.forEach((id, each) -> {
-times.row(id.topic(), id.partition(), each.retrying(), each.delayed(), each.held(), time(each.nextDueMs()), time(each.lastDueMs()),
-each.limit() == ShareWaits.Limit.NONE ? null : each.limit().name().toLowerCase(Locale.ROOT));
-each.keys().forEach(key -> keys.row(id.topic(), id.partition(), key.key(), key.held(), key.offset(), key.failures(), time(key.dueMs())));
-});
-boolean hasKeys = waits.values().stream().anyMatch(each -> each.held() > 0);
-return "\nWaiting for a time or a key:\n" + times.text() + (hasKeys ? "\nKeys that hold others up:\n" + keys.text() : "");
-}
+    private String waitsText() {
+        var times = new Table("TOPIC", "PARTITION", "RETRYING", "DELAYED", "HELD", "NEXT DUE", "LAST DUE", "LIMIT");
+        var keys = new Table("TOPIC", "PARTITION", "KEY", "HELD", "BY OFFSET", "FAILURES", "DUE");
+        waits.forEach((id, each) -> {
+            times.row(
+                    id.topic(),
+                    id.partition(),
+                    each.retrying(),
+                    each.delayed(),
+                    each.held(),
+                    time(each.nextDueMs()),
+                    time(each.lastDueMs()),
+                    each.limit() == ShareWaits.Limit.NONE
+                            ? null
+                            : each.limit().name().toLowerCase(Locale.ROOT));
+            each.keys()
+                    .forEach(key -> keys.row(
+                            id.topic(),
+                            id.partition(),
+                            key.key(),
+                            key.held(),
+                            key.offset(),
+                            key.failures(),
+                            time(key.dueMs())));
+        });
+        boolean hasKeys = waits.values().stream().anyMatch(each -> each.held() > 0);
+        return "\nWaiting for a time or a key:\n" + times.text()
+                + (hasKeys ? "\nKeys that hold others up:\n" + keys.text() : "");
+    }
 
-private static @Nullable String time(long epochMs) { return epochMs < 0 ? null : Amounts.time(epochMs); }
+    private static @Nullable String time(long epochMs) {
+        return epochMs < 0 ? null : Amounts.time(epochMs);
+    }
 
     Map<String, @Nullable Object> json() {
         List<Map<String, @Nullable Object>> partitions = offsets.entrySet().stream()
@@ -122,7 +145,9 @@ private static @Nullable String time(long epochMs) { return epochMs < 0 ? null :
                         "delivered",
                         count(entry.getKey(), ShareCounts.Counts::delivered),
                         "waiting",
-                        count(entry.getKey(), ShareCounts.Counts::waiting), "waits", waits.get(entry.getKey())))
+                        count(entry.getKey(), ShareCounts.Counts::waiting),
+                        "waits",
+                        waits.get(entry.getKey())))
                 .toList();
         return JsonText.object(
                 "group", group.groupId(),

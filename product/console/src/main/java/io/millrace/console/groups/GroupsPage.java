@@ -1,7 +1,6 @@
 package io.millrace.console.groups;
 
 import io.millrace.broker.api.share.GroupRedrive;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.lag.GroupPosition;
 import io.millrace.broker.lag.LagTotal;
@@ -16,6 +15,7 @@ import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
 import io.millrace.protocol.operation.ShareCounts;
+import io.millrace.protocol.operation.ShareWaits;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -91,9 +91,11 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
         List<GroupMember> members = view.members(group);
         var asked = new ShareCounts.Request(
                 id, lags.stream().map(PartitionLag::partition).toList());
-        ShareCounts shared = group.isShare() ? view.operations().call(ShareCounts.TYPE, asked) : new ShareCounts(List.of(), List.of());
-Map<TopicPartition, ShareCounts.Counts> counts = shared.byPartition();
-Map<TopicPartition, ShareWaits> waits = shared.waitsByPartition();
+        ShareCounts shared = group.isShare()
+                ? view.operations().call(ShareCounts.TYPE, asked)
+                : new ShareCounts(List.of(), List.of());
+        Map<TopicPartition, ShareCounts.Counts> counts = shared.byPartition();
+        Map<TopicPartition, ShareWaits> waits = shared.waitsByPartition();
         var causes = new LagCauses(view, history, group, members);
         return ProblemNote.addTo(json(group, found, lags), "causes", diagnosis -> causes.find(diagnosis, lags, waits))
                 .put("missingBrokers", positions.containsKey(id) ? List.of() : List.of(group.coordinator()))
@@ -114,19 +116,20 @@ Map<TopicPartition, ShareWaits> waits = shared.waitsByPartition();
                                                         .put("committed", lag.committed())
                                                         .put("end", lag.range().end()),
                                                 LagTotal.of(List.of(lag)))
-                                        .put("waits", waits.get(lag.partition())).put("counts", counts.get(lag.partition())))
+                                        .put("waits", waits.get(lag.partition()))
+                                        .put("counts", counts.get(lag.partition())))
                                 .toList());
     }
 
     /** Gives the dead letters of a share group back to it, or only counts them. */
-public JsonObject redrive(ConsoleRequest request) throws ConsoleException {
-String id = request.text("group");
-view.require(AclOperation.READ, ResourceType.GROUP, id);
-GroupRedrive.Result result = new GroupRedrive(view.operations(), id, _ -> true, !request.flag("apply")).run();
-return new JsonObject().put("counts", result.counts()).put("problems", result.problems());
-}
+    public JsonObject redrive(ConsoleRequest request) throws ConsoleException {
+        String id = request.text("group");
+        view.require(AclOperation.READ, ResourceType.GROUP, id);
+        GroupRedrive.Result result = new GroupRedrive(view.operations(), id, _ -> true, !request.flag("apply")).run();
+        return new JsonObject().put("counts", result.counts()).put("problems", result.problems());
+    }
 
-public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
+    public JsonObject delete(ConsoleRequest request) throws ConsoleException, IOException {
         String id = request.text("group");
         view.require(AclOperation.DELETE, ResourceType.GROUP, id);
         var response = view.send(

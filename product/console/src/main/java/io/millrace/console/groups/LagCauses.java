@@ -1,7 +1,5 @@
 package io.millrace.console.groups;
 
-import java.util.Map;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
 import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.broker.verdict.Diagnosis;
@@ -11,9 +9,11 @@ import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.broker.verdict.GroupFacts.Progress;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
+import io.millrace.protocol.operation.ShareWaits;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.GroupState;

@@ -52,6 +52,29 @@ class ShareCoordinatorTest {
     }
 
     @Test
+    void redriveMovesRecordsBackAndFencesEarlierWrites() {
+        coordinator.onElection(0, 1);
+        world.settle();
+        initialize(0);
+        var earlier = new ShareStateRequest.Write(key(0), 0, 0, 10, 0, List.of(), Redrives.NONE);
+        submit(earlier);
+        Redrives redrives = Redrives.NONE.advancedTo(new Redrives.Position(Uuid.ONE_UUID, 0, 1), 5);
+        var batches = List.of(
+                new StateBatch(3, 3, StateBatch.AVAILABLE, (short) 1, 77),
+                new StateBatch(4, 9, StateBatch.ARCHIVED, (short) 0));
+
+        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 3, 6, batches, redrives)))
+                .isEqualTo(Errors.NONE);
+        assertThat(submit(earlier)).isEqualTo(Errors.FENCED_STATE_EPOCH);
+
+        var read = coordinator.submit(new ShareStateRequest.Read(key(0), 0));
+        world.settle();
+        assertThat(read.join().state())
+                .extracting(ShareState::startOffset, ShareState::batches, ShareState::redrives)
+                .containsExactly(3L, batches, redrives);
+    }
+
+    @Test
     void lateInitializationChangesNothing() {
         coordinator.onElection(0, 1);
         world.settle();

@@ -9,8 +9,8 @@ import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.config.keys.MetricsSubscriptionConfigs;
-import io.millrace.metadata.config.keys.QueueConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -157,7 +157,7 @@ public final class ConfigChangePlanner {
         return new DynamicConfigRules(GroupConfigs.catalogue()::require, values, (set, remove, after) -> {
             GroupConfigs.check(after, values);
             for (String key : set.keySet()) {
-                if (image.featureLevel() < FeatureLevel.QUEUES && QueueConfigs.isKey(key)) {
+                if (image.featureLevel() < FeatureLevel.QUEUES && Queues.isKey(key)) {
                     throw new InvalidConfigurationException(
                             FeatureLevel.tooLowMessage(key, FeatureLevel.QUEUES, image));
                 }

@@ -12,7 +12,6 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.KafkaBrokerKeys;
 import io.millrace.metadata.config.keys.MetricsSubscriptionConfigs;
-import io.millrace.metadata.config.keys.QueueConfigs;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -137,8 +136,7 @@ public final class EffectiveConfig {
     public SharedConfigDescriptions describeGroups(ClusterImage image) {
         return descriptions(
                 image,
-                ownValues -> GroupConfigs.catalogue().keys().stream()
-                        ,
+                ownValues -> GroupConfigs.catalogue().keys().stream(),
                 ConfigResource.Type.GROUP,
                 ConfigSource.GROUP_CONFIG);
     }

@@ -1,6 +1,5 @@
 package io.millrace.protocol.operation;
 
-
 /**
  * Counts dead letters by what a redrive has done with them.
  *
@@ -13,6 +12,10 @@ public record RedriveCounts(long returned, long skipped, long deleted, long rema
     public static final RedriveCounts NONE = new RedriveCounts(0, 0, 0, 0);
 
     public RedriveCounts plus(RedriveCounts other) {
-        return new RedriveCounts(returned + other.returned, skipped + other.skipped, deleted + other.deleted, remaining + other.remaining);
+        return new RedriveCounts(
+                returned + other.returned,
+                skipped + other.skipped,
+                deleted + other.deleted,
+                remaining + other.remaining);
     }
 }

@@ -1,10 +1,10 @@
 package io.millrace.protocol.operation;
 
 import java.util.Comparator;
-import java.util.Optional;
-import java.util.TreeMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 
@@ -20,7 +20,7 @@ public record ShareCounts(List<Row> rows, List<Integer> missingBrokers) {
     public record Request(String group, List<TopicPartition> partitions) {}
 
     /** @param waits empty unless the group has a back-off, a delay or key order */
-public record Row(TopicPartition partition, Counts counts, Optional<ShareWaits> waits) {}
+    public record Row(TopicPartition partition, Counts counts, Optional<ShareWaits> waits) {}
 
     /**
      * @param locked a member is processing them
@@ -30,13 +30,15 @@ public record Row(TopicPartition partition, Counts counts, Optional<ShareWaits> 
     public record Counts(long locked, long delivered, long waiting) {}
 
     /** The partitions in which records wait for a time or a key. */
-public Map<TopicPartition, ShareWaits> waitsByPartition() {
-Map<TopicPartition, ShareWaits> all = new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
-rows.forEach(row -> row.waits().filter(waits -> waits.total() > 0).ifPresent(waits -> all.put(row.partition(), waits)));
-return all;
-}
+    public Map<TopicPartition, ShareWaits> waitsByPartition() {
+        Map<TopicPartition, ShareWaits> all =
+                new TreeMap<>(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition));
+        rows.forEach(row ->
+                row.waits().filter(waits -> waits.total() > 0).ifPresent(waits -> all.put(row.partition(), waits)));
+        return all;
+    }
 
-public Map<TopicPartition, Counts> byPartition() {
+    public Map<TopicPartition, Counts> byPartition() {
         return rows.stream().collect(Collectors.toMap(Row::partition, Row::counts, (one, _) -> one));
     }
 }

@@ -15,7 +15,14 @@ import java.util.List;
  * @param keys the keys that hold up the most records, in descending order
  */
 public record ShareWaits(
-        long retrying, long delayed, long held, long nextDueMs, long lastDueMs, boolean includesOldest, Limit limit, List<BlockingKey> keys) {
+        long retrying,
+        long delayed,
+        long held,
+        long nextDueMs,
+        long lastDueMs,
+        boolean includesOldest,
+        Limit limit,
+        List<BlockingKey> keys) {
     public enum Limit {
         NONE,
         /** {@code share.partition.max.waiting.records} */

@@ -49,10 +49,10 @@ public enum Invariant {
 
     /** No record is given up because another record of its partition has failed. */
     LAST_DELIVERY_HAS_ONE_RECORD,
-/** With key order, a record is not delivered after a later one of its key, nor while a member has one of its key from any leader. */
-KEYS_ARE_DELIVERED_IN_ORDER,
-/** A released record does not return before the end of its back-off. */
-RETRIES_WAIT,
+    /** With key order, a record is not delivered after a later one of its key, nor while a member has one of its key from any leader. */
+    KEYS_ARE_DELIVERED_IN_ORDER,
+    /** A released record does not return before the end of its back-off. */
+    RETRIES_WAIT,
 
     /** After all faults are repaired, all replicas get in sync, and all records are written and read, within a bounded time. */
     CLUSTER_RECOVERS

@@ -29,7 +29,7 @@ public final class ShareChecker {
     private final RecordChecker records;
     private final int deliveriesMax;
     private final long lockNanos;
-private final WaitChecker waits;
+    private final WaitChecker waits;
     private final Map<Long, History> histories = new HashMap<>();
 
     /**
@@ -51,13 +51,19 @@ private final WaitChecker waits;
         private final Map<String, Request> locks = new TreeMap<>();
     }
 
-    public ShareChecker(Cluster cluster, int partition, RecordChecker records, int deliveriesMax, long lockNanos, WaitPolicy policy) {
+    public ShareChecker(
+            Cluster cluster,
+            int partition,
+            RecordChecker records,
+            int deliveriesMax,
+            long lockNanos,
+            WaitPolicy policy) {
         this.cluster = cluster;
         this.partition = partition;
         this.records = records;
         this.deliveriesMax = deliveriesMax;
         this.lockNanos = lockNanos * 98 / 100; // the clock of a broker may be fast
-this.waits = new WaitChecker(policy, records.violations(), this.lockNanos);
+        this.waits = new WaitChecker(policy, records.violations(), this.lockNanos);
     }
 
     public Request newRequest(String member, int broker) {
@@ -96,7 +102,10 @@ this.waits = new WaitChecker(policy, records.violations(), this.lockNanos);
                 checkAcknowledgements(fetch, offset, count);
             }
             lock(fetch, offset);
-read.stream().filter(record -> record.offset() == offset).forEach(record -> waits.onDelivered(fetch, record, count, cluster.timeline().nowNanos()));
+            read.stream()
+                    .filter(record -> record.offset() == offset)
+                    .forEach(record -> waits.onDelivered(
+                            fetch, record, count, cluster.timeline().nowNanos()));
         });
     }
 
@@ -131,20 +140,22 @@ read.stream().filter(record -> record.offset() == offset).forEach(record -> wait
     /** The member sends an acknowledgement. */
     public void onSent(Request request, long offset, AcknowledgeType type) {
         history(offset).sent.add(type);
-waits.onDone(request.member());
+        waits.onDone(request.member());
         history(offset).locks.remove(request.member());
     }
 
     /** The member ends its session, which releases its records. */
     public void onLeaving(String member) {
-waits.onDone(member);
+        waits.onDone(member);
         histories.values().forEach(history -> history.locks.remove(member));
     }
 
     /** @param fetch the request that has acquired the record */
     public void onConfirmed(Request fetch, Request request, long offset, AcknowledgeType type, int deliveryCount) {
-        if (type == AcknowledgeType.RELEASE) { waits.onReleased(request, offset, deliveryCount); }
-if (type != AcknowledgeType.RENEW) {
+        if (type == AcknowledgeType.RELEASE) {
+            waits.onReleased(request, offset, deliveryCount);
+        }
+        if (type != AcknowledgeType.RENEW) {
             history(offset).confirmed.add(new Confirmed(cluster.timeline().nowNanos(), type, deliveryCount));
         } else if (isValid(fetch)) {
             // As in Kafka, a late renewal also succeeds if the record is finished.

@@ -1,13 +1,12 @@
 package io.millrace.simulation.check;
 
-import java.util.Optional;
-import org.apache.kafka.common.utils.Utils;
 import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -15,12 +14,13 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /** Creates the batches of simulated producers, and reads batches back. The value of a record names its producer and its number. */
 public final class SimulatedRecords {
     private static final int KEYS = 12;
 
-private SimulatedRecords() {}
+    private SimulatedRecords() {}
 
     /**
      * A batch of a producer without transactions.
@@ -29,12 +29,13 @@ private SimulatedRecords() {}
      * @param producerId -1 if the producer is not idempotent
      * @param hasKeys whether most records get a {@link #key}
      */
-    public static MemoryRecords batch(String producer, int first, int count, long producerId, long timestampMs, boolean hasKeys) {
+    public static MemoryRecords batch(
+            String producer, int first, int count, long producerId, long timestampMs, boolean hasKeys) {
         SimpleRecord[] records = new SimpleRecord[count];
         for (int i = 0; i < count; i++) {
             String value = value(producer, first + i);
-byte[] key = key(value).filter(_ -> hasKeys).map(Utils::utf8).orElse(null);
-records[i] = new SimpleRecord(timestampMs, key, Utils.utf8(value));
+            byte[] key = key(value).filter(_ -> hasKeys).map(Utils::utf8).orElse(null);
+            records[i] = new SimpleRecord(timestampMs, key, Utils.utf8(value));
         }
         return producerId < 0
                 ? MemoryRecords.withRecords(Compression.NONE, records)
@@ -51,12 +52,12 @@ records[i] = new SimpleRecord(timestampMs, key, Utils.utf8(value));
     }
 
     /** The key follows from the value, so that checks need only that. */
-static Optional<String> key(String value) {
-int number = Math.floorMod(value.hashCode() / 2, KEYS + 1);
-return number == KEYS ? Optional.empty() : Optional.of("k" + number);
-}
+    static Optional<String> key(String value) {
+        int number = Math.floorMod(value.hashCode() / 2, KEYS + 1);
+        return number == KEYS ? Optional.empty() : Optional.of("k" + number);
+    }
 
-static String value(String producer, int number) {
+    static String value(String producer, int number) {
         return producer + ":" + number;
     }
 

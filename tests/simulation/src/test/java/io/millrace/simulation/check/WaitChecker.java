@@ -1,13 +1,13 @@
 package io.millrace.simulation.check;
 
+import io.millrace.coordinator.share.delivery.WaitPolicy;
+import io.millrace.simulation.check.ShareChecker.Request;
+import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
+import io.millrace.simulation.runtime.Timeline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import io.millrace.simulation.runtime.Timeline;
-import io.millrace.coordinator.share.delivery.WaitPolicy;
-import io.millrace.simulation.check.ShareChecker.Request;
-import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
 
 /** Checks back-off and key order in one partition of a share group. */
 final class WaitChecker {
@@ -32,7 +32,9 @@ final class WaitChecker {
         var delivered = new Delivered(fetch, record.offset(), nowNanos);
         Released released = releases.get(record.offset());
         // The clocks of different brokers are further apart than a back-off is long.
-        if (released != null && released.request().broker() == fetch.broker() && count == released.deliveryCount() + 1) {
+        if (released != null
+                && released.request().broker() == fetch.broker()
+                && count == released.deliveryCount() + 1) {
             long waitNanos = policy.waitMs(released.deliveryCount()) * Timeline.MILLIS * 95 / 100;
             if (waitNanos > 0 && nowNanos < released.request().sentNanos() + waitNanos) {
                 violations.add(Invariant.RETRIES_WAIT, "%s follows %s", delivered, released);
@@ -46,7 +48,8 @@ final class WaitChecker {
     private void checkOrder(String key, Delivered next) {
         List<Delivered> history = byKey.computeIfAbsent(key, _ -> new ArrayList<>());
         for (Delivered earlier : history) {
-            if (earlier.offset() > next.offset() && earlier.atNanos() <= next.fetch().sentNanos()) {
+            if (earlier.offset() > next.offset()
+                    && earlier.atNanos() <= next.fetch().sentNanos()) {
                 violations.add(Invariant.KEYS_ARE_DELIVERED_IN_ORDER, "%s follows %s", next, earlier);
             }
         }
@@ -57,10 +60,16 @@ final class WaitChecker {
         }
     }
 
-    private boolean isLocked(Delivered delivered, long nowNanos) { return nowNanos < delivered.fetch().sentNanos() + lockNanos; }
+    private boolean isLocked(Delivered delivered, long nowNanos) {
+        return nowNanos < delivered.fetch().sentNanos() + lockNanos;
+    }
 
     /** The member acknowledges all its records, or leaves. */
-    void onDone(String member) { locks.values().removeIf(lock -> lock.fetch().member().equals(member)); }
+    void onDone(String member) {
+        locks.values().removeIf(lock -> lock.fetch().member().equals(member));
+    }
 
-    void onReleased(Request request, long offset, int deliveryCount) { releases.put(offset, new Released(request, deliveryCount)); }
+    void onReleased(Request request, long offset, int deliveryCount) {
+        releases.put(offset, new Released(request, deliveryCount));
+    }
 }

@@ -1,9 +1,9 @@
 package io.millrace.simulation.client;
 
-import io.millrace.simulation.cluster.WorkloadTopics;
 import io.millrace.simulation.check.Invariant;
 import io.millrace.simulation.check.RecordChecker;
 import io.millrace.simulation.check.SimulatedRecords;
+import io.millrace.simulation.cluster.WorkloadTopics;
 import io.millrace.simulation.runtime.Timeline;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -145,7 +145,12 @@ public final class PartitionProducer {
                 .add(new PartitionProduceData()
                         .setIndex(partition)
                         .setRecords(SimulatedRecords.batch(
-                                client.name(), batch.firstRecord, batch.count, producerId, nowMs, client.topic().equals(WorkloadTopics.JOBS))));
+                                client.name(),
+                                batch.firstRecord,
+                                batch.count,
+                                producerId,
+                                nowMs,
+                                client.topic().equals(WorkloadTopics.JOBS))));
         request.topicData().add(topic);
         int leader = client.leader(partition).id();
         if (leader < 0) {

@@ -1,10 +1,10 @@
 package io.millrace.simulation.client;
 
-import io.millrace.metadata.config.keys.QueueConfigs;
 import io.millrace.coordinator.share.delivery.WaitPolicy;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.simulation.check.LogChecker;
 import io.millrace.simulation.check.RecordChecker;
 import io.millrace.simulation.check.ShareChecker;
@@ -51,8 +51,15 @@ public final class ShareWorkload {
     public void start(long faultsNanos, boolean hasWaits) {
         Timeline timeline = cluster.timeline();
         int deliveriesMax = timeline.random().nextInt(2, 7);
-        WaitPolicy waits = hasWaits ? new WaitPolicy(timeline.oneIn(4) ? 0 : 60, 200, timeline.oneIn(3) ? 300 : 0, !timeline.oneIn(4), timeline.oneIn(3) ? 20 : 1_000) : WaitPolicy.NONE;
-configure(waits, deliveriesMax, timeline.oneIn(2) ? 12 : 200);
+        WaitPolicy waits = hasWaits
+                ? new WaitPolicy(
+                        timeline.oneIn(4) ? 0 : 60,
+                        200,
+                        timeline.oneIn(3) ? 300 : 0,
+                        !timeline.oneIn(4),
+                        timeline.oneIn(3) ? 20 : 1_000)
+                : WaitPolicy.NONE;
+        configure(waits, deliveriesMax, timeline.oneIn(2) ? 12 : 200);
         group.start();
         for (int partition = 0; partition < PARTITIONS; partition++) {
             var settings = new PartitionProducer.Settings(false, 2, 200 * Timeline.MILLIS);
@@ -74,12 +81,12 @@ configure(waits, deliveriesMax, timeline.oneIn(2) ? 12 : 200);
         values.put("share.delivery.count.limit", Integer.toString(deliveriesMax));
         values.put("share.partition.max.record.locks", Integer.toString(locksMax));
         values.put("share.record.lock.duration.ms", Long.toString(LOCK_NANOS / Timeline.MILLIS));
-        values.put(QueueConfigs.BACKOFF_MS.name(), Long.toString(waits.backoffMs()));
-values.put(QueueConfigs.BACKOFF_MAX_MS.name(), Long.toString(waits.backoffMaxMs()));
-values.put(QueueConfigs.DELAY_MS.name(), Long.toString(waits.delayMs()));
-values.put(QueueConfigs.ORDER.name(), waits.isKeyOrdered() ? "key" : "none");
-values.put(QueueConfigs.WAITING_RECORDS_MAX.name(), Integer.toString(waits.recordsMax()));
-values.put(GroupConfigs.DEAD_LETTER_TOPIC, WorkloadTopics.DEAD_LETTERS);
+        values.put(Queues.BACKOFF_MS.name(), Long.toString(waits.backoffMs()));
+        values.put(Queues.BACKOFF_MAX_MS.name(), Long.toString(waits.backoffMaxMs()));
+        values.put(Queues.DELAY_MS.name(), Long.toString(waits.delayMs()));
+        values.put(Queues.ORDER.name(), waits.isKeyOrdered() ? "key" : "none");
+        values.put(Queues.WAITING_RECORDS_MAX.name(), Integer.toString(waits.recordsMax()));
+        values.put(GroupConfigs.DEAD_LETTER_TOPIC, WorkloadTopics.DEAD_LETTERS);
         cluster.trace().add("the share group has %s", values);
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, GROUP);
         cluster.quorum().append(new ChangeConfigs(List.of(new ConfigChange(resource, values, List.of()))));

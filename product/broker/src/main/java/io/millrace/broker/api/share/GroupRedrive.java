@@ -1,16 +1,16 @@
 package io.millrace.broker.api.share;
 
-import org.apache.kafka.common.errors.ApiException;
+import io.millrace.broker.api.share.ListDeadLettersOperation.Letters;
+import io.millrace.broker.api.share.ListDeadLettersOperation.Page;
+import io.millrace.protocol.operation.OperationClient;
+import io.millrace.protocol.operation.RedriveCounts;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import io.millrace.protocol.operation.OperationClient;
-import java.util.function.Predicate;
-import io.millrace.protocol.operation.RedriveCounts;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicPartition;
-import io.millrace.broker.api.share.ListDeadLettersOperation.Page;
-import io.millrace.broker.api.share.ListDeadLettersOperation.Letters;
+import org.apache.kafka.common.errors.ApiException;
 
 /** Gives all dead letters of a share group back to it, for the command and the console. Letters that arrive meanwhile stay. Runs once. */
 public final class GroupRedrive {
@@ -43,10 +43,13 @@ public final class GroupRedrive {
         for (int partition = 0; partition < partitions; partition++) {
             long end = Long.MAX_VALUE;
             for (long next = 0; next < end; ) {
-                Page page = operations.call(ListDeadLettersOperation.TYPE, new ListDeadLettersOperation.Request(group, partition, next, end));
+                Page page = operations.call(
+                        ListDeadLettersOperation.TYPE,
+                        new ListDeadLettersOperation.Request(group, partition, next, end));
                 for (Letters each : page.bySource()) {
                     if (topics.test(each.source().topic())) {
-                        total = total.plus(send(new RedriveOperation.Request(group, each.source(), page.topicId(), partition, each.letters(), isDryRun)));
+                        total = total.plus(send(new RedriveOperation.Request(
+                                group, each.source(), page.topicId(), partition, each.letters(), isDryRun)));
                     }
                 }
                 partitions = page.partitions();
@@ -72,7 +75,9 @@ public final class GroupRedrive {
             problems.add(id + ": " + e.getMessage());
         }
         if (counts.deleted() > 0) {
-            problems.add(id + ": Records have been deleted from the topic. If their letters have a copy, 'millrace replay' can send it to all groups.");
+            problems.add(
+                    id
+                            + ": Records have been deleted from the topic. If their letters have a copy, 'millrace replay' can send it to all groups.");
         }
         if (counts.remaining() > 0) {
             stopped.add(id);

@@ -1,30 +1,30 @@
 package io.millrace.broker.api.share;
 
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import java.nio.ByteBuffer;
-import org.apache.kafka.common.utils.internals.CloseableIterator;
+import io.millrace.broker.operation.Place;
 import io.millrace.metadata.ClusterImage;
-import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.protocol.Errors;
-import java.util.HashSet;
-import java.io.IOException;
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.LoadedBatch;
+import io.millrace.remote.read.ReadRequest;
+import io.millrace.remote.read.TieredReads;
+import io.millrace.replication.Replicas;
+import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import java.util.NavigableSet;
 import io.millrace.storage.PartitionLog;
-import io.millrace.broker.operation.Place;
-import java.util.function.Predicate;
-import io.millrace.remote.read.ReadRequest;
-import org.apache.kafka.common.record.internal.RecordBatch;
-import io.millrace.protocol.RecordBatchFormat;
-import io.millrace.replication.Replicas;
-import java.util.Set;
 import io.millrace.storage.SliceCheck;
-import io.millrace.remote.read.TieredReads;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.HashSet;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.function.Predicate;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
-import io.millrace.replication.partition.Partition;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /** Reads single batches of a partition that this broker leads, also from tiered storage. Blocks. */
 record LedLog(Partition partition, PartitionLog log, TieredReads reads) {
@@ -33,14 +33,18 @@ record LedLog(Partition partition, PartitionLog log, TieredReads reads) {
 
     /** The leader of a partition. Without one, the operation runs here and {@link #of} refuses it. */
     static <R> Place<R> leader(ClusterImage image, String topic, int index) {
-        int leader = image.topic(topic).filter(found -> found.hasPartition(index)).map(found -> found.partitions().get(index).leader()).orElse(-1);
+        int leader = image.topic(topic)
+                .filter(found -> found.hasPartition(index))
+                .map(found -> found.partitions().get(index).leader())
+                .orElse(-1);
         return leader < 0 ? new Place.Here<>() : new Place.Broker<>(leader);
     }
 
     static LedLog of(Replicas replicas, String topic, int index) {
         Partition partition = replicas.partition(topic, index);
         if (partition == null || partition.check(-1) != Errors.NONE) {
-            throw Errors.LEADER_NOT_AVAILABLE.exception("Partition " + topic + '-' + index + " has no leader now. See 'millrace doctor'.");
+            throw Errors.LEADER_NOT_AVAILABLE.exception(
+                    "Partition " + topic + '-' + index + " has no leader now. See 'millrace doctor'.");
         }
         return new LedLog(partition, partition.log().join(), replicas.reads());
     }
@@ -54,10 +58,12 @@ record LedLog(Partition partition, PartitionLog log, TieredReads reads) {
                 return limit.offset();
             }
             if (!new SliceCheck(slice, CHECK_BYTES).isIntactBefore(1)) {
-                throw new CorruptRecordException("The batch at offset " + offset + " of " + partition.id().topicPartition() + " does not match its checksum.");
+                throw new CorruptRecordException("The batch at offset " + offset + " of "
+                        + partition.id().topicPartition() + " does not match its checksum.");
             }
             int size = RecordBatchFormat.sizeInBytes(copy(slice, RecordBatchFormat.HEADER_SIZE), 0);
-            try (LoadedBatch loaded = LoadedBatch.withRecords(size, (_, headerBytes) -> 3 * headerBytes, () -> copy(slice, size))) {
+            try (LoadedBatch loaded =
+                    LoadedBatch.withRecords(size, (_, headerBytes) -> 3 * headerBytes, () -> copy(slice, size))) {
                 return visit(MemoryRecords.readableRecords(loaded.bytes()).firstBatch(), offset, visitor);
             }
         } finally {

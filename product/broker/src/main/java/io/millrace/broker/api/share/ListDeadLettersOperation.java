@@ -1,34 +1,37 @@
 package io.millrace.broker.api.share;
 
-import org.apache.kafka.common.acl.AclOperation;
-import java.util.ArrayList;
-import io.millrace.metadata.ClusterImage;
-import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.protocol.Errors;
-import io.millrace.metadata.FeatureLevel;
-import org.apache.kafka.common.header.Header;
-import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import io.millrace.broker.operation.Operation;
-import io.millrace.broker.operation.OperationContext;
-import io.millrace.protocol.operation.OperationType;
-import java.util.regex.Pattern;
-import io.millrace.broker.operation.Permission;
-import io.millrace.broker.operation.Place;
-import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.apache.kafka.common.internals.Topic;
-import io.millrace.metadata.TopicImage;
-import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.common.record.internal.Record;
-import io.millrace.coordinator.share.delivery.Redrive.Letter;
 import static io.millrace.broker.share.DeadLetterSettings.HEADER_PREFIX;
 import static io.millrace.broker.share.DeadLetterSettings.TOPIC_ID_HEADER;
 
+import io.millrace.broker.operation.Operation;
+import io.millrace.broker.operation.OperationContext;
+import io.millrace.broker.operation.Permission;
+import io.millrace.broker.operation.Place;
+import io.millrace.coordinator.share.delivery.Redrive.Letter;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.operation.OperationType;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.common.internals.Topic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.utils.Utils;
+
 /** Lists which records the dead letters of a share group name, one page of one partition of its dead-letter topic at a time. */
-public record ListDeadLettersOperation(ShareRequests requests) implements Operation<ListDeadLettersOperation.Request, ListDeadLettersOperation.Page> {
-    public static final OperationType<Request, Page> TYPE = OperationType.json("ListDeadLetters", Request.class, Page.class);
+public record ListDeadLettersOperation(ShareRequests requests)
+        implements Operation<ListDeadLettersOperation.Request, ListDeadLettersOperation.Page> {
+    public static final OperationType<Request, Page> TYPE =
+            OperationType.json("ListDeadLetters", Request.class, Page.class);
 
     private static final int PAGE_RECORDS = 2_000;
     private static final int PAGE_BYTES = 64 << 20;
@@ -45,13 +48,19 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
     public record Page(String topicId, int partitions, long nextOffset, long endOffset, List<Letters> bySource) {}
 
     @Override
-    public OperationType<Request, Page> type() { return TYPE; }
+    public OperationType<Request, Page> type() {
+        return TYPE;
+    }
 
     @Override
-    public Permission permission() { return Permission.PER_RESOURCE; }
+    public Permission permission() {
+        return Permission.PER_RESOURCE;
+    }
 
     @Override
-    public int featureLevel() { return FeatureLevel.QUEUES; }
+    public int featureLevel() {
+        return FeatureLevel.QUEUES;
+    }
 
     @Override
     public void authorize(OperationContext context, Request request) {
@@ -71,14 +80,20 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
     }
 
     @Override
-    public List<String> audited(Request request) { return List.of(); }
+    public List<String> audited(Request request) {
+        return List.of();
+    }
 
     @Override
     public CompletableFuture<Page> run(OperationContext context, Request request) throws IOException {
         String name = topic(request);
-        TopicImage topic = requests.image().get().topic(name).orElseThrow(() -> Errors.INVALID_CONFIG.exception(
-                (name.isEmpty() ? "Group " + request.group() + " has no dead-letter topic" : "The dead-letter topic " + name + " does not exist")
-                + ". 'millrace queue create' sets one up."));
+        TopicImage topic = requests.image()
+                .get()
+                .topic(name)
+                .orElseThrow(() -> Errors.INVALID_CONFIG.exception((name.isEmpty()
+                                ? "Group " + request.group() + " has no dead-letter topic"
+                                : "The dead-letter topic " + name + " does not exist")
+                        + ". 'millrace queue create' sets one up."));
         LedLog log = LedLog.of(requests.replicas(), name, request.partition());
         long end = Math.min(request.endOffset(), log.partition().highWatermark().offset());
         long next = Math.max(request.offset(), log.log().logStartOffset());
@@ -86,8 +101,11 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
         while (next < end && page.hasRoom()) {
             next = log.readBatch(next, record -> record.offset() < end && page.offer(record));
         }
-        List<Letters> found = page.letters.entrySet().stream().map(each -> new Letters(each.getKey(), each.getValue())).toList();
-        return CompletableFuture.completedFuture(new Page(topic.id().toString(), topic.partitions().size(), next, end, found));
+        List<Letters> found = page.letters.entrySet().stream()
+                .map(each -> new Letters(each.getKey(), each.getValue()))
+                .toList();
+        return CompletableFuture.completedFuture(
+                new Page(topic.id().toString(), topic.partitions().size(), next, end, found));
     }
 
     /** Collects the letters of one group. The topic can also have those of others, and any record that a producer has sent. */
@@ -97,29 +115,41 @@ public record ListDeadLettersOperation(ShareRequests requests) implements Operat
         private static final int TOPIC_ID_CHARS = 22;
 
         private final String group;
-private final ClusterImage image;
+        private final ClusterImage image;
         private final Map<Source, List<Letter>> letters = new LinkedHashMap<>();
         private int records;
         private long bytes;
 
-        PageContents(String group, ClusterImage image) { this.image = image; this.group = group; }
+        PageContents(String group, ClusterImage image) {
+            this.image = image;
+            this.group = group;
+        }
 
-        boolean hasRoom() { return records < PAGE_RECORDS && bytes < PAGE_BYTES; }
+        boolean hasRoom() {
+            return records < PAGE_RECORDS && bytes < PAGE_BYTES;
+        }
 
         boolean offer(Record record) {
-            if (!hasRoom()) { return false; }
+            if (!hasRoom()) {
+                return false;
+            }
             records++;
             bytes += record.sizeInBytes();
             var headers = new RecordHeaders(record.headers());
             String topic = text(headers, HEADER_PREFIX + "topic");
             String topicId = text(headers, TOPIC_ID_HEADER);
             if (topicId.isEmpty()) { // a letter of Apache Kafka or of an older broker
-topicId = image.topic(topic).map(found -> found.id().toString()).orElse(""); }
-String partition = text(headers, HEADER_PREFIX + "partition");
+                topicId = image.topic(topic).map(found -> found.id().toString()).orElse("");
+            }
+            String partition = text(headers, HEADER_PREFIX + "partition");
             String offset = text(headers, HEADER_PREFIX + "offset");
-            boolean isLetter = Topic.isValid(topic) && topicId.length() <= TOPIC_ID_CHARS && PARTITION.matcher(partition).matches() && OFFSET.matcher(offset).matches();
+            boolean isLetter = Topic.isValid(topic)
+                    && topicId.length() <= TOPIC_ID_CHARS
+                    && PARTITION.matcher(partition).matches()
+                    && OFFSET.matcher(offset).matches();
             if (isLetter && text(headers, HEADER_PREFIX + "group").equals(group)) {
-                letters.computeIfAbsent(new Source(topic, topicId, Integer.parseInt(partition)), _ -> new ArrayList<>()).add(new Letter(record.offset(), Long.parseLong(offset)));
+                letters.computeIfAbsent(new Source(topic, topicId, Integer.parseInt(partition)), _ -> new ArrayList<>())
+                        .add(new Letter(record.offset(), Long.parseLong(offset)));
             }
             return true;
         }

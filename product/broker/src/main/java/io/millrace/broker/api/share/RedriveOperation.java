@@ -1,45 +1,59 @@
 package io.millrace.broker.api.share;
 
-import org.apache.kafka.common.acl.AclOperation;
-import java.util.stream.Collectors;
-import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.protocol.Errors;
-import io.millrace.metadata.FeatureLevel;
-import java.io.IOException;
-import java.util.List;
+import io.millrace.broker.api.share.ListDeadLettersOperation.Source;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
-import io.millrace.protocol.operation.OperationType;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
-import io.millrace.coordinator.share.delivery.Redrive;
-import io.millrace.protocol.operation.RedriveCounts;
-import java.util.Set;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
-import java.util.TreeSet;
-import org.apache.kafka.common.Uuid;
+import io.millrace.coordinator.share.delivery.Redrive;
 import io.millrace.coordinator.share.delivery.Redrive.Letter;
-import io.millrace.broker.api.share.ListDeadLettersOperation.Source;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.operation.RedriveCounts;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Makes the records that dead letters name available to their share group again. Runs on the leader of the records' partition. */
-public record RedriveOperation(ShareStateStore states, ShareRequests requests) implements Operation<RedriveOperation.Request, RedriveCounts> {
-    public static final OperationType<Request, RedriveCounts> TYPE = OperationType.json("RedriveDeadLetters", Request.class, RedriveCounts.class);
+public record RedriveOperation(ShareStateStore states, ShareRequests requests)
+        implements Operation<RedriveOperation.Request, RedriveCounts> {
+    public static final OperationType<Request, RedriveCounts> TYPE =
+            OperationType.json("RedriveDeadLetters", Request.class, RedriveCounts.class);
 
     /** @param letters from one partition of the dead-letter topic, in its order. A letter before one of an earlier call is skipped */
-    public record Request(String group, Source source, String letterTopicId, int letterPartition, List<Letter> letters, boolean dryRun) {}
+    public record Request(
+            String group,
+            Source source,
+            String letterTopicId,
+            int letterPartition,
+            List<Letter> letters,
+            boolean dryRun) {}
 
     @Override
-    public OperationType<Request, RedriveCounts> type() { return TYPE; }
+    public OperationType<Request, RedriveCounts> type() {
+        return TYPE;
+    }
 
     @Override
-    public Permission permission() { return Permission.PER_RESOURCE; }
+    public Permission permission() {
+        return Permission.PER_RESOURCE;
+    }
 
     @Override
-    public int featureLevel() { return FeatureLevel.QUEUES; }
+    public int featureLevel() {
+        return FeatureLevel.QUEUES;
+    }
 
     @Override
     public void authorize(OperationContext context, Request request) {
@@ -49,43 +63,66 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests) i
 
     @Override
     public Place<RedriveCounts> place(OperationContext context, Request request) {
-        return LedLog.leader(requests.image().get(), request.source().topic(), request.source().partition());
+        return LedLog.leader(
+                requests.image().get(),
+                request.source().topic(),
+                request.source().partition());
     }
 
     @Override
-    public List<String> audited(Request request) { return request.dryRun() ? List.of() : List.of("group " + request.group()); }
+    public List<String> audited(Request request) {
+        return request.dryRun() ? List.of() : List.of("group " + request.group());
+    }
 
     @Override
     public CompletableFuture<RedriveCounts> run(OperationContext context, Request request) throws IOException {
         Source source = request.source();
         if (!exists(source)) {
-            return CompletableFuture.completedFuture(new RedriveCounts(0, 0, request.letters().size(), 0));
+            return CompletableFuture.completedFuture(
+                    new RedriveCounts(0, 0, request.letters().size(), 0));
         }
         LedLog log = LedLog.of(requests.replicas(), source.topic(), source.partition());
         var key = new SharePartitionKey(request.group(), log.partition().id().topicId(), source.partition());
-        Set<Long> existing = log.existing(request.letters().stream().map(Letter::recordOffset).collect(Collectors.toCollection(TreeSet::new)));
-        var redrive = new Redrive(letterTopicId(request), request.letterPartition(), request.letters(), existing, request.dryRun());
-        ShareStateResult stored = states.submit(new ShareStateRequest.Summarize(key)).join();
+        Set<Long> existing = log.existing(
+                request.letters().stream().map(Letter::recordOffset).collect(Collectors.toCollection(TreeSet::new)));
+        var redrive = new Redrive(
+                letterTopicId(request), request.letterPartition(), request.letters(), existing, request.dryRun());
+        ShareStateResult stored =
+                states.submit(new ShareStateRequest.Summarize(key)).join();
         stored.error().maybeThrow();
         if (stored.state().startOffset() == ShareState.NO_OFFSET) {
-            throw Errors.GROUP_ID_NOT_FOUND.exception("The group has no offset in this partition. Start a worker first.");
+            throw Errors.GROUP_ID_NOT_FOUND.exception(
+                    "The group has no offset in this partition. Start a worker first.");
         }
         try {
-            return CompletableFuture.completedFuture(requests.partitions().open(key, log.partition()).redrive(redrive).join());
+            return CompletableFuture.completedFuture(requests.partitions()
+                    .open(key, log.partition())
+                    .redrive(redrive)
+                    .join());
         } finally {
             requests.sessions().closeIfUnused(request.group());
         }
     }
 
     private boolean exists(Source source) {
-        return requests.image().get().topic(source.topic())
-                .filter(topic ->  source.topicId().equals(topic.id().toString()))
-                .filter(topic -> topic.hasPartition(source.partition())).isPresent();
+        return requests.image()
+                .get()
+                .topic(source.topic())
+                .filter(topic -> source.topicId().equals(topic.id().toString()))
+                .filter(topic -> topic.hasPartition(source.partition()))
+                .isPresent();
     }
 
     private Uuid letterTopicId(Request request) {
-        return requests.image().get().topic(requests.partitions().settings(request.group()).deadLetters().topic())
-                .filter(topic -> topic.id().toString().equals(request.letterTopicId()) && topic.hasPartition(request.letterPartition()))
-                .orElseThrow(() -> Errors.INVALID_REQUEST.exception("The group has another dead-letter topic now.")).id();
+        return requests.image()
+                .get()
+                .topic(requests.partitions()
+                        .settings(request.group())
+                        .deadLetters()
+                        .topic())
+                .filter(topic -> topic.id().toString().equals(request.letterTopicId())
+                        && topic.hasPartition(request.letterPartition()))
+                .orElseThrow(() -> Errors.INVALID_REQUEST.exception("The group has another dead-letter topic now."))
+                .id();
     }
 }

@@ -1,7 +1,5 @@
 package io.millrace.broker.api.share;
 
-import org.apache.kafka.common.resource.ResourceType;
-import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -16,6 +14,7 @@ import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.ShareCounts;
 import io.millrace.protocol.operation.ShareCounts.Request;
 import io.millrace.protocol.operation.ShareCounts.Row;
+import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.replication.partition.Partition;
 import java.util.List;
 import java.util.Objects;
@@ -24,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
 
 /** Counts the locked, delivered and waiting records of a share group. Each broker answers for the partitions that it leads. */
 public record ShareCountsOperation(ShareStateStore states, ShareRequests requests, LatestOffsets ends)
@@ -47,7 +47,11 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
     @Override
     public Place<ShareCounts> place(OperationContext context, Request request) {
         return new Place.AllBrokers<>((parts, missing) -> new ShareCounts(
-                parts.stream().flatMap(part -> part.rows().stream()).map(row -> visible(context, row)).toList(), missing));
+                parts.stream()
+                        .flatMap(part -> part.rows().stream())
+                        .map(row -> visible(context, row))
+                        .toList(),
+                missing));
     }
 
     @Override
@@ -68,25 +72,37 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
                 .thenCompose(latest -> Futures.collect(led.stream()
                         .map(id -> row(request.group(), id, Objects.requireNonNull(latest.get(id.topicPartition()))))
                         .toList()))
-                .thenApply(rows ->
-                        new ShareCounts(rows.stream().flatMap(Optional::stream).map(row -> visible(context, row)).toList(), List.of()));
+                .thenApply(rows -> new ShareCounts(
+                        rows.stream()
+                                .flatMap(Optional::stream)
+                                .map(row -> visible(context, row))
+                                .toList(),
+                        List.of()));
     }
 
     /** Keys are contents of records. */
-private static Row visible(OperationContext context, Row row) {
-boolean isHidden = row.waits().filter(waits -> !waits.keys().isEmpty()).isPresent()
-&& !context.access().allows(AclOperation.READ, ResourceType.TOPIC, row.partition().topic());
-return isHidden ? new Row(row.partition(), row.counts(), row.waits().map(ShareWaits::withoutKeyTexts)) : row;
-}
+    private static Row visible(OperationContext context, Row row) {
+        boolean isHidden = row.waits().filter(waits -> !waits.keys().isEmpty()).isPresent()
+                && !context.access()
+                        .allows(
+                                AclOperation.READ,
+                                ResourceType.TOPIC,
+                                row.partition().topic());
+        return isHidden ? new Row(row.partition(), row.counts(), row.waits().map(ShareWaits::withoutKeyTexts)) : row;
+    }
 
-private CompletableFuture<Optional<Row>> row(String group, TopicIdPartition id, LatestOffsets.Latest end) {
-var key = new SharePartitionKey(group, id.topicId(), id.partition());
-Partition partition = requests.led(key).partition();
-return partition == null ? CompletableFuture.completedFuture(Optional.empty())
-: count(key, end).thenCombine(requests.partitions().waits(key, partition), (counts, waits) -> counts.map(found -> new Row(id.topicPartition(), found, waits)));
-}
+    private CompletableFuture<Optional<Row>> row(String group, TopicIdPartition id, LatestOffsets.Latest end) {
+        var key = new SharePartitionKey(group, id.topicId(), id.partition());
+        Partition partition = requests.led(key).partition();
+        return partition == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : count(key, end)
+                        .thenCombine(
+                                requests.partitions().waits(key, partition),
+                                (counts, waits) -> counts.map(found -> new Row(id.topicPartition(), found, waits)));
+    }
 
-private CompletableFuture<Optional<ShareCounts.Counts>> count(SharePartitionKey key, LatestOffsets.Latest end) {
+    private CompletableFuture<Optional<ShareCounts.Counts>> count(SharePartitionKey key, LatestOffsets.Latest end) {
         return states.submit(new ShareStateRequest.Summarize(key))
                 .thenCombine(requests.partitions().lockedCount(key), (result, locked) -> {
                     ShareState state = result.state();

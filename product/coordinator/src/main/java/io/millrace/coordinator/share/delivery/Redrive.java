@@ -1,9 +1,9 @@
 package io.millrace.coordinator.share.delivery;
 
+import io.millrace.coordinator.share.Redrives;
+import io.millrace.protocol.operation.RedriveCounts;
 import java.util.HashSet;
 import java.util.List;
-import io.millrace.protocol.operation.RedriveCounts;
-import io.millrace.coordinator.share.Redrives;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
@@ -44,7 +44,11 @@ public record Redrive(Uuid topicId, int partition, List<Letter> letters, Set<Lon
             }
             next = Math.max(next, letter.offset() + 1);
         }
-        return new Result(new RedriveCounts(returned.size(), skipped, deleted, letters.size() - skipped - deleted - returned.size()),
-            isDryRun || next == start ? before : before.advancedTo(new Redrives.Position(topicId, partition, next), wallMs));
+        return new Result(
+                new RedriveCounts(
+                        returned.size(), skipped, deleted, letters.size() - skipped - deleted - returned.size()),
+                isDryRun || next == start
+                        ? before
+                        : before.advancedTo(new Redrives.Position(topicId, partition, next), wallMs));
     }
 }

@@ -300,20 +300,25 @@ public final class ShareDeliveries {
     }
 
     /** Whether the group has a record, or gets it without a redrive. */
-boolean isPending(long offset) { return window.at(offset).isPending(); }
+    boolean isPending(long offset) {
+        return window.at(offset).isPending();
+    }
 
-/**
- * Makes a finished record available again, with all its deliveries. It may lie before the start offset.
- *
- * @return false if the window is full, or the dead letter of the record is still being written
- */
-boolean redrive(long offset) {
-long unfinishedMax = limits.recordsMax() + (hasMemory ? (long) limits.waits().recordsMax() : 0);
-if (!(window.at(offset) instanceof Delivery.Finished) || window.unfinished() >= unfinishedMax) { return false; }
-window.set(offset, offset, DeliveryWindow.NEW);
-waits.examineLater(offset, offset);
-return true;
-}
+    /**
+     * Makes a finished record available again, with all its deliveries. It may lie before the start offset.
+     *
+     * @return false if the window is full, or the dead letter of the record is still being written
+     */
+    boolean redrive(long offset) {
+        long unfinishedMax =
+                limits.recordsMax() + (hasMemory ? (long) limits.waits().recordsMax() : 0);
+        if (!(window.at(offset) instanceof Delivery.Finished) || window.unfinished() >= unfinishedMax) {
+            return false;
+        }
+        window.set(offset, offset, DeliveryWindow.NEW);
+        waits.examineLater(offset, offset);
+        return true;
+    }
 
     /** The records to write to the dead-letter topic. */
     public List<DeadLetters> deadLetters() {

@@ -198,7 +198,8 @@ final class WaitingRecords {
                 delayed,
                 window.waiting() - retrying - delayed,
                 hasTimes ? due.getMin() : -1,
-                hasTimes ? due.getMax() : -1, window.at(window.startOffset()) instanceof Waiting,
+                hasTimes ? due.getMax() : -1,
+                window.at(window.startOffset()) instanceof Waiting,
                 limit,
                 blocking);
     }

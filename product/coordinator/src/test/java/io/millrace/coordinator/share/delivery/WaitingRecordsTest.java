@@ -1,19 +1,20 @@
 package io.millrace.coordinator.share.delivery;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.coordinator.Timestamps;
+import io.millrace.coordinator.share.Redrives;
+import io.millrace.coordinator.share.StateBatch;
+import io.millrace.protocol.operation.RedriveCounts;
+import io.millrace.protocol.operation.ShareWaits;
 import java.util.ArrayList;
 import java.util.Collections;
-import org.apache.kafka.common.protocol.Errors;
 import java.util.List;
-import java.util.stream.LongStream;
-import io.millrace.protocol.operation.RedriveCounts;
-import io.millrace.coordinator.share.Redrives;
 import java.util.Set;
-import io.millrace.protocol.operation.ShareWaits;
-import io.millrace.coordinator.share.StateBatch;
-import org.junit.jupiter.api.Test;
-import io.millrace.coordinator.Timestamps;
+import java.util.stream.LongStream;
 import org.apache.kafka.common.Uuid;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 
 /** Back-off, delay, key order and redrive, through {@link ShareDeliveries}. */
 class WaitingRecordsTest {
@@ -70,7 +71,9 @@ class WaitingRecordsTest {
         acknowledge(Acknowledgement.RELEASE, fetch());
 
         assertThat(fetch()).isEmpty();
-        assertThat(waits()).isEqualTo(new ShareWaits(4_000, 0, 0, nowMs + 1_000, nowMs + 1_000, true, ShareWaits.Limit.RECORDS, List.of()));
+        assertThat(waits())
+                .isEqualTo(new ShareWaits(
+                        4_000, 0, 0, nowMs + 1_000, nowMs + 1_000, true, ShareWaits.Limit.RECORDS, List.of()));
         nowMs += 1_000;
         assertThat(fetch()).hasSize(2_000);
         assertThat(fetch()).as("beyond the limit of locks").isEmpty();
@@ -145,7 +148,8 @@ class WaitingRecordsTest {
         append("aaaa");
         acknowledge(Acknowledgement.RELEASE, fetch());
         deliveries.logStartsAt(1);
-        var compacted = new LogRead(deliveries.nextOffset(), List.of(new ReadBatch(2, 3, true)), offset -> log.get((int) offset));
+        var compacted = new LogRead(
+                deliveries.nextOffset(), List.of(new ReadBatch(2, 3, true)), offset -> log.get((int) offset));
         assertThat(deliveries.acquire("m", compacted, 10, false, now())).containsExactly(new AcquiredRange(2, 2, 1));
     }
 
@@ -164,7 +168,12 @@ class WaitingRecordsTest {
         append("abaa");
         acknowledge(Acknowledgement.REJECT, fetch());
         assertThat(fetch()).containsExactly(2L);
-        var redrive = new Redrive(Uuid.ONE_UUID, 0, List.of(new Redrive.Letter(7, 0), new Redrive.Letter(8, 0), new Redrive.Letter(9, 1)), Set.of(0L), false);
+        var redrive = new Redrive(
+                Uuid.ONE_UUID,
+                0,
+                List.of(new Redrive.Letter(7, 0), new Redrive.Letter(8, 0), new Redrive.Letter(9, 1)),
+                Set.of(0L),
+                false);
 
         Redrive.Result first = redrive.applyTo(deliveries, Redrives.NONE, nowMs);
 
@@ -173,22 +182,32 @@ class WaitingRecordsTest {
         acknowledge(Acknowledgement.ACCEPT, List.of(2L));
         assertThat(fetch()).containsExactly(0L);
         acknowledge(Acknowledgement.ACCEPT, List.of(0L));
-        assertThat(redrive.applyTo(deliveries, first.redrives(), nowMs).counts()).isEqualTo(new RedriveCounts(0, 3, 0, 0));
+        assertThat(redrive.applyTo(deliveries, first.redrives(), nowMs).counts())
+                .isEqualTo(new RedriveCounts(0, 3, 0, 0));
         assertThat(fetch()).containsExactly(3L);
     }
 
     @Test
     void redriveContinuesWhereAFullWindowHasStoppedIt() {
         append("abcde");
-        deliveries = new ShareDeliveries(5, List.of(), new DeliveryLimits(5, 2, LOCK_MS, false, new WaitPolicy(0, 0, 0, false, 1)), now());
-        var redrive = new Redrive(Uuid.ONE_UUID, 0, LongStream.range(0, 5).mapToObj(i -> new Redrive.Letter(i, i)).toList(), Set.of(0L, 1L, 2L, 3L, 4L), false);
+        deliveries = new ShareDeliveries(
+                5, List.of(), new DeliveryLimits(5, 2, LOCK_MS, false, new WaitPolicy(0, 0, 0, false, 1)), now());
+        var redrive = new Redrive(
+                Uuid.ONE_UUID,
+                0,
+                LongStream.range(0, 5).mapToObj(i -> new Redrive.Letter(i, i)).toList(),
+                Set.of(0L, 1L, 2L, 3L, 4L),
+                false);
         Redrive.Result first = redrive.applyTo(deliveries, Redrives.NONE, nowMs);
         assertThat(first.counts()).isEqualTo(new RedriveCounts(3, 0, 0, 2));
         acknowledge(Acknowledgement.ACCEPT, fetch());
-        assertThat(redrive.applyTo(deliveries, first.redrives(), nowMs).counts()).isEqualTo(new RedriveCounts(2, 3, 0, 0));
+        assertThat(redrive.applyTo(deliveries, first.redrives(), nowMs).counts())
+                .isEqualTo(new RedriveCounts(2, 3, 0, 0));
     }
 
-    private Timestamps now() { return new Timestamps(nowMs, nowMs + steadyOffsetMs); }
+    private Timestamps now() {
+        return new Timestamps(nowMs, nowMs + steadyOffsetMs);
+    }
 
     private void use(WaitPolicy policy) {
         limits = new DeliveryLimits(5, 2_000, LOCK_MS, false, policy);
@@ -206,18 +225,30 @@ class WaitingRecordsTest {
         deliveries = new ShareDeliveries(deliveries.startOffset(), stored, limits, now());
     }
 
-    private ShareWaits waits() { return deliveries.waits(log.size(), now()); }
+    private ShareWaits waits() {
+        return deliveries.waits(log.size(), now());
+    }
 
     private List<Long> fetch() {
         deliveries.expire(now().steadyMs());
         deliveries.logEndsAt(log.size(), now().steadyMs());
-        if (!deliveries.hasDeliverable(log.size())) { return List.of(); }
-        var read = new LogRead(deliveries.nextOffset(), List.of(new ReadBatch(0, log.size() - 1L, true)), offset -> log.get((int) offset));
-        return deliveries.acquire("m", read, 500, false, now()).stream().flatMap(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset()).boxed()).toList();
+        if (!deliveries.hasDeliverable(log.size())) {
+            return List.of();
+        }
+        var read = new LogRead(
+                deliveries.nextOffset(),
+                List.of(new ReadBatch(0, log.size() - 1L, true)),
+                offset -> log.get((int) offset));
+        return deliveries.acquire("m", read, 500, false, now()).stream()
+                .flatMap(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
+                        .boxed())
+                .toList();
     }
 
     private void acknowledge(byte type, List<Long> offsets) {
-        var all = offsets.stream().map(offset -> new Acknowledgement(offset, offset, List.of(type))).toList();
+        var all = offsets.stream()
+                .map(offset -> new Acknowledgement(offset, offset, List.of(type)))
+                .toList();
         assertThat(deliveries.acknowledge("m", all, now().steadyMs())).isEqualTo(Errors.NONE);
     }
 }

@@ -249,7 +249,7 @@ class CatalogueAgainstKafkaTest {
     @TestFactory
     Stream<DynamicTest> groupKeysEqualThoseOfKafka() {
         return GroupConfigs.catalogue().keys().stream()
-                .filter(key -> !QueueConfigs.isKey(key.name()))
+                .filter(key -> !GroupConfigs.Queues.isKey(key.name()))
                 .map(key -> DynamicTest.dynamicTest(
                         key.name(), () -> compare(key, kafkaKey(GroupConfig.CONFIG_DEF.configKeys(), key))));
     }

@@ -1,5 +1,6 @@
 package io.millrace.http;
 
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
@@ -25,7 +26,12 @@ final class OutgoingAnswer {
     /** Clients should drop an idle connection this long before the port does. */
     private static final int KEEP_ALIVE_MARGIN_SECONDS = 5;
 
-    private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
+    private static final AsciiString DATE = AsciiString.cached("Date");
+private static final AsciiString CONNECTION = AsciiString.cached("Connection");
+private static final AsciiString KEEP_ALIVE = AsciiString.cached("Keep-Alive");
+private static final AsciiString CONTENT_LENGTH = AsciiString.cached("Content-Length");
+
+private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
 
     final CompletableFuture<?> ended = new CompletableFuture<>();
 
@@ -64,15 +70,15 @@ final class OutgoingAnswer {
         DefaultHttpResponse head = isOnePiece
                 ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(answer.body))
                 : new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
-        HttpHeaders headers = head.headers().set("Date", date()).set("Connection", keepsAlive ? "keep-alive" : "close");
+        HttpHeaders headers = head.headers().set(DATE, date()).set(CONNECTION, keepsAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
         answer.headers.forEach(headers::set);
         if (keepsAlive) {
             headers.set(
-                    "Keep-Alive",
+                    KEEP_ALIVE,
                     "timeout=" + (connection.port.limits.clientWaitMs() / 1000 - KEEP_ALIVE_MARGIN_SECONDS));
         }
         if (answer.stream == null) {
-            headers.set("Content-Length", answer.body.length);
+            headers.setInt(CONTENT_LENGTH, answer.body.length);
         } else if (knowsChunks && !isHead) {
             headers.set("Transfer-Encoding", "chunked");
         }

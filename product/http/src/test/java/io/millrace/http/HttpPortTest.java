@@ -75,7 +75,7 @@ class HttpPortTest {
     }
 
     private void listen(HttpLimits limits, @Nullable ListenerTls tls) throws IOException {
-        HttpPort port = new HttpPort("test", address, limits, 2, new ConnectionBudget(50 << 10, _ -> 1));
+        HttpPort port = new HttpPort("test", address, limits, 1, new ConnectionBudget(50 << 10, _ -> 1));
         opened.add(port);
         address = port.listen(tls, routes::answer);
     }

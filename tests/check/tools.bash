@@ -13,8 +13,8 @@ has_s3_servers() { command -v minio >/dev/null && command -v weed >/dev/null; }
 # SchemaClientsIT looks for the Python in this place.
 has_schema_tools() { [ -x target/tools/python/bin/python ] && [ -x target/tools/python/bin/ruff ] && [ -x target/tools/python/bin/biome ]; }
 
-# HttpSenders looks for them in this place.
-has_http_senders() { [ -x target/tools/senders/usr/sbin/syslog-ng ]; }
+# HttpSenders looks for it in this place.
+has_syslog_ng() { [ -x target/tools/senders/usr/sbin/syslog-ng ]; }
 
 # The tests of the packages install and run them in namespaces of their own, which only root can create.
 can_test_packages() { command -v dpkg-deb >/dev/null && unshare --mount --net --pid --fork true 2>/dev/null; }
@@ -30,6 +30,7 @@ missing_packages() {
   done
   [ -d /usr/share/gocode/src/github.com/Shopify/sarama ] || echo golang-github-shopify-sarama-dev
   compgen -G '/usr/lib/*/rsyslog/omkafka.so' >/dev/null || echo rsyslog-kafka
+  command -v prometheus-alertmanager >/dev/null || echo prometheus-alertmanager
   [ -x /usr/sbin/nginx ] || echo nginx-light
   if can_test_packages; then
     command -v ip >/dev/null || echo iproute2
@@ -60,9 +61,9 @@ install_debian_packages() (
     for package in "$@"; do apt-get install -y -q --no-install-recommends "$package"; done
 )
 
-# Unpacks syslog-ng and Alertmanager into a directory, with the libraries that the machine lacks. Installing syslog-ng would remove rsyslog.
-unpack_http_senders() (
-  local packages=(syslog-ng-core syslog-ng-mod-http prometheus-alertmanager) libraries file
+# Unpacks syslog-ng into a directory, with the libraries that the machine lacks. Installing syslog-ng would remove rsyslog.
+unpack_syslog_ng() (
+  local packages=(syslog-ng-core syslog-ng-mod-http) libraries file
   apt-cache show "${packages[@]}" >/dev/null || apt-get update -q
   mapfile -t libraries < <(apt-get install -s --no-install-recommends "${packages[@]}" | awk '$1 == "Inst" && $2 ~ /^lib/ { print $2 }')
   mkdir -p "$1" && cd "$1" && apt-get download "${packages[@]}" "${libraries[@]}" || exit
@@ -76,8 +77,8 @@ install_tools() {
   if [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] && may_install "on this machine, with apt-get: ${missing[*]}"; then
     install_debian_packages "${missing[@]}" >"$1/apt.log" 2>&1 </dev/null
   fi
-  if ! has_http_senders && command -v apt-get >/dev/null && may_install 'syslog-ng and Alertmanager from Debian, in target/tools'; then
-    unpack_http_senders "$tools/senders" >"$1/senders.log" 2>&1 </dev/null
+  if ! has_syslog_ng && command -v apt-get >/dev/null && may_install 'syslog-ng from Debian, in target/tools'; then
+    unpack_syslog_ng "$tools/senders" >"$1/senders.log" 2>&1 </dev/null
   fi
   PATH=$tools/node/bin:$PATH:$tools/helm/bin:$tools/s3/bin:$tools/actionlint/bin
   command -v micromamba >/dev/null || return 0
@@ -104,7 +105,7 @@ install_tools() {
 tests_without_tools() {
   missing_packages | sed 's/.*/tests with &. Install it: apt install &/'
   has_node || echo 'tests with Node. Install Node 22.22 or newer, with npm'
-  has_http_senders || echo 'tests with syslog-ng and Alertmanager. They need apt-get'
+  has_syslog_ng || echo 'tests with syslog-ng. They need apt-get'
   has_s3_servers || echo 'tests with S3 servers. Install MinIO (minio) and SeaweedFS (weed)'
   has_schema_tools || echo 'tests with clients of the schema registry, and the linters of scripts. Install micromamba'
   command -v actionlint >/dev/null || echo 'the check of the GitHub workflow. Install actionlint'

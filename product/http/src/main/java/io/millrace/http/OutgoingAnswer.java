@@ -1,11 +1,11 @@
 package io.millrace.http;
 
-import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.DateFormatter;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
@@ -27,11 +27,11 @@ final class OutgoingAnswer {
     private static final int KEEP_ALIVE_MARGIN_SECONDS = 5;
 
     private static final AsciiString DATE = AsciiString.cached("Date");
-private static final AsciiString CONNECTION = AsciiString.cached("Connection");
-private static final AsciiString KEEP_ALIVE = AsciiString.cached("Keep-Alive");
-private static final AsciiString CONTENT_LENGTH = AsciiString.cached("Content-Length");
+    private static final AsciiString CONNECTION = AsciiString.cached("Connection");
+    private static final AsciiString KEEP_ALIVE = AsciiString.cached("Keep-Alive");
+    private static final AsciiString CONTENT_LENGTH = AsciiString.cached("Content-Length");
 
-private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
+    private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiString.EMPTY_STRING);
 
     final CompletableFuture<?> ended = new CompletableFuture<>();
 
@@ -70,7 +70,9 @@ private static volatile FormattedDate lastDate = new FormattedDate(0, AsciiStrin
         DefaultHttpResponse head = isOnePiece
                 ? new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.wrappedBuffer(answer.body))
                 : new DefaultHttpResponse(HttpVersion.HTTP_1_1, status);
-        HttpHeaders headers = head.headers().set(DATE, date()).set(CONNECTION, keepsAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
+        HttpHeaders headers = head.headers()
+                .set(DATE, date())
+                .set(CONNECTION, keepsAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
         answer.headers.forEach(headers::set);
         if (keepsAlive) {
             headers.set(

@@ -1,13 +1,13 @@
 package io.millrace.http;
 
-import java.util.stream.Stream;
-import io.netty.util.AsciiString;
 import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.util.AsciiString;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,10 +27,14 @@ import org.jspecify.annotations.Nullable;
  * @param tls whether the console uses HTTPS. Then every name is allowed, because the browser checks it against the certificate
  */
 public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
-    private static final Pattern LOCALHOST_OR_ADDRESS = Pattern.compile("(?:\\d{1,3}(?:\\.\\d{1,3}){3}|(?i:localhost)|\\[[0-9a-fA-F:.]+])(?::\\d+)?");
+    private static final Pattern LOCALHOST_OR_ADDRESS =
+            Pattern.compile("(?:\\d{1,3}(?:\\.\\d{1,3}){3}|(?i:localhost)|\\[[0-9a-fA-F:.]+])(?::\\d+)?");
     private static final Pattern PORT = Pattern.compile(":\\d+$");
 
-    private static final List<AsciiString> PROXY_HEADERS = Stream.of("Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP").map(AsciiString::cached).toList();
+    private static final List<AsciiString> PROXY_HEADERS = Stream.of(
+                    "Forwarded", "Via", "X-Forwarded-For", "X-Forwarded-Host", "X-Forwarded-Proto", "X-Real-IP")
+            .map(AsciiString::cached)
+            .toList();
 
     /**
      * The headers of a request that matter here; null if missing.
@@ -138,6 +142,8 @@ public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
     }
 
     private boolean isOwnHost(String host) {
-        return tls || LOCALHOST_OR_ADDRESS.matcher(host).matches() || (!hostName.isEmpty() && withoutPort(host).equalsIgnoreCase(hostName));
+        return tls
+                || LOCALHOST_OR_ADDRESS.matcher(host).matches()
+                || (!hostName.isEmpty() && withoutPort(host).equalsIgnoreCase(hostName));
     }
 }

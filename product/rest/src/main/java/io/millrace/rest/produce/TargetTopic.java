@@ -1,6 +1,5 @@
 package io.millrace.rest.produce;
 
-import io.millrace.broker.api.CommandResults;
 import io.millrace.metadata.TopicImage;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
@@ -16,14 +15,21 @@ import org.apache.kafka.common.protocol.Errors;
 /** Finds the topic of a request, or has it created under the same conditions as for a Kafka producer. */
 record TargetTopic(RestCall call, String name) {
     private static final int CONTROLLER_SECONDS_MAX = 20;
-private static final int POLL_MS = 20;
+    private static final int POLL_MS = 20;
     private static final int POLLS_MAX = 1_000;
 
     /** Another broker may have created the topic a moment ago. Without the controller that is unknown, and senders drop records after a 404. */
     CompletableFuture<TopicImage> find() {
-        return knownOr(
-                () -> call.sources().metadata().latest().copy().orTimeout(CONTROLLER_SECONDS_MAX, TimeUnit.SECONDS)
-.exceptionallyCompose(_ -> CompletableFuture.failedFuture(new RestException(503, "This broker does not know the topic " + name + ", and cannot reach the controller. Try again in a moment"))).thenCompose(_ -> knownOr(this::create)));
+        return knownOr(() -> call.sources()
+                .metadata()
+                .latest()
+                .copy()
+                .orTimeout(CONTROLLER_SECONDS_MAX, TimeUnit.SECONDS)
+                .exceptionallyCompose(_ -> CompletableFuture.failedFuture(new RestException(
+                        503,
+                        "This broker does not know the topic " + name
+                                + ", and cannot reach the controller. Try again in a moment")))
+                .thenCompose(_ -> knownOr(this::create)));
     }
 
     private CompletableFuture<TopicImage> knownOr(Supplier<CompletableFuture<TopicImage>> otherwise) {

@@ -43,7 +43,7 @@ final class HttpSenders implements AutoCloseable {
             List.of("curl", "alert", "syslog", "otlpjson", "otlpproto", "cebinary", "cestructured");
     private static final Pattern ID = Pattern.compile("\\b(" + String.join("|", NAMES) + ")-\\d+\\b");
     private static final Path TOOLS = Checkout.root().resolve("target/tools/senders");
-    private static final Path ALERTMANAGER = TOOLS.resolve("usr/bin/prometheus-alertmanager");
+    private static final String ALERTMANAGER = "prometheus-alertmanager";
     private static final Duration PATIENCE = Duration.ofMinutes(3);
     private static final int PARTITIONS = 3;
     private static final int ROUND_MS = 500;
@@ -63,7 +63,8 @@ final class HttpSenders implements AutoCloseable {
     /** Skips the test unless all programs are installed. */
     static void requirePrograms() {
         Prerequisite.command("curl");
-        Prerequisite.file(ALERTMANAGER, "Alertmanager and syslog-ng, which './check --system' unpacks");
+        Prerequisite.command(ALERTMANAGER);
+        Prerequisite.file(TOOLS.resolve("usr/sbin/syslog-ng"), "syslog-ng, which './check --system' unpacks");
         Node.requirePackages(22, 22);
     }
 
@@ -114,7 +115,7 @@ final class HttpSenders implements AutoCloseable {
                         recordsUrl, login.user(), login.password(), login.caFile()));
         start(
                 "alertmanager",
-                ALERTMANAGER.toString(),
+                ALERTMANAGER,
                 "--config.file=" + config,
                 "--storage.path=" + folder.resolve("alerts"),
                 "--web.listen-address=" + alertsAddress,

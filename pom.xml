@@ -70,6 +70,9 @@
     <picocli.version>4.7.7</picocli.version>
     <jackson.version>2.22.4</jackson.version>
     <micrometer.version>1.18.0</micrometer.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
+    <!-- The jar with the native library. Without a classifier it has those of all platforms, and is the only one for macOS. -->
+    <duckdb.classifier/>
     <jose4j.version>0.9.6</jose4j.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
@@ -674,6 +677,30 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>linux-amd64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>amd64</arch>
+        </os>
+      </activation>
+      <properties>
+        <duckdb.classifier>linux_amd64</duckdb.classifier>
+      </properties>
+    </profile>
+    <profile>
+      <id>linux-arm64</id>
+      <activation>
+        <os>
+          <name>linux</name>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <duckdb.classifier>linux_arm64</duckdb.classifier>
+      </properties>
     </profile>
   </profiles>
 </project>

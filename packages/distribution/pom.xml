@@ -23,6 +23,14 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-cli</artifactId>
     </dependency>
+    <!-- The scope keeps this jar out of lib. contents.xml unpacks its native library. -->
+    <dependency>
+      <groupId>org.duckdb</groupId>
+      <artifactId>duckdb_jdbc</artifactId>
+      <version>${duckdb.version}</version>
+      <classifier>${duckdb.classifier}</classifier>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>
       <artifactId>archunit</artifactId>

@@ -17,6 +17,9 @@
         <include>LICENSE</include>
         <include>licenses/*</include>
       </includes>
+      <excludes>
+        <exclude>lib/duckdb_jdbc-*.jar</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>${project.basedir}/../../packages/distribution/target</directory>

@@ -22,6 +22,24 @@
         </includes>
       </unpackOptions>
     </dependencySet>
+    <!-- So would DuckDB. It finds its library beside its jar. -->
+    <dependencySet>
+      <outputDirectory>lib</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <scope>test</scope>
+      <includes>
+        <include>org.duckdb:duckdb_jdbc</include>
+      </includes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>libduckdb_java.so_*</include>
+        </includes>
+        <excludes>
+          <exclude>*windows*</exclude>
+        </excludes>
+      </unpackOptions>
+    </dependencySet>
   </dependencySets>
   <fileSets>
     <fileSet>

@@ -14,6 +14,7 @@ public final class Main {
             case "idle-partitions" -> new IdlePartitions().run();
             case "beside-kafka" -> new Comparison().run();
             case "continuous" -> new ContinuousFilter().run();
+            case "sql" -> new SqlGrouping().run();
             case "growth" -> new Growth().run();
             case "http" -> new HttpSending().run();
             case "failover" -> new Failover().run();

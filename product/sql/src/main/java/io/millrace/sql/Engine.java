@@ -151,6 +151,9 @@ public final class Engine implements AutoCloseable {
         if (message.startsWith("Out of Memory")) {
             message = message.lines().findFirst().orElseThrow() + ". Allow more with --memory"
                     + (spill == null ? ", or name a writable directory with --temp-dir." : ".");
+        } else if (message.startsWith("Binder Error: Referenced column")) {
+            message = message.lines().findFirst().orElseThrow()
+                    + " Write value.NAME for a field of a topic, and single quotes for text.";
         } else if (message.contains("INSTALL ")) {
             message = message.lines().findFirst().orElseThrow()
                     + " (Millrace loads no extensions of DuckDB, and reads only local files.)";

@@ -40,17 +40,15 @@ record TopicRow(
     }
 
     static void write(List<TopicRow> rows, Column column, DuckDBWritableVector vector) {
-        if (column.type == DuckDBColumnType.VARCHAR) {
-            vector.setStrings(0, rows.stream().map(row -> row.text(column)).toArray(String[]::new));
-            return;
-        }
+        
         for (int i = 0; i < rows.size(); i++) {
             TopicRow row = rows.get(i);
             switch (column) {
                 case RECORD_OFFSET -> vector.setLong(i, row.record.offset());
                 case RECORD_PARTITION -> vector.setInt(i, row.record.partition());
                 case TIME_MS -> vector.setLong(i, row.record.timestamp());
-                default -> vector.setBoolean(i, row.skipped || row.record.value() == null);
+                case DELETED -> vector.setBoolean(i, row.skipped || row.record.value() == null);
+default -> vector.setString(i, row.text(column));
             }
         }
     }

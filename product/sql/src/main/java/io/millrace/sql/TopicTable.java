@@ -113,11 +113,11 @@ final class TopicTable {
                 + (use.latest() ? latestRecords() : function + "()");
     }
 
-    /** Offsets order the records of one partition. A key is in several if partitions were added. */
+    /** Offsets order the records of one partition. A key is in several if partitions were added. For a window with max, DuckDB would read the topic twice. */
     private String latestRecords() {
         return """
             (FROM (FROM (FROM %s() WHERE key_bytes IS NOT NULL
-                QUALIFY record_offset = max(record_offset) OVER (PARTITION BY key_bytes, record_partition))
+                QUALIFY lead(record_offset) OVER (PARTITION BY key_bytes, record_partition ORDER BY record_offset) IS NULL)
               QUALIFY lead(record_partition) OVER (PARTITION BY key_bytes ORDER BY time_ms, record_partition) IS NULL)
             WHERE NOT deleted)""".formatted(function);
     }

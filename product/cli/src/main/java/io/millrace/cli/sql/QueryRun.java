@@ -34,6 +34,7 @@ import org.apache.kafka.common.errors.RetriableException;
 final class QueryRun {
     private static final long WATCH_SECONDS = 2;
     private static final int WARNINGS_MAX = 10;
+    private static final int UNCHECKED_CHARACTERS_MAX = 1 << 16;
     private static final String CLEAR_SCREEN = "\033[H\033[2J";
 
     /** No topic can have this name. */
@@ -46,6 +47,7 @@ final class QueryRun {
     private final PrintWriter out;
     private final PrintWriter err;
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private long uncheckedCharacters;
 
     QueryRun(
             SqlCommand options, Engine engine, Query query, RecordDecoding decoding, PrintWriter out, PrintWriter err) {
@@ -75,7 +77,7 @@ final class QueryRun {
             if (e.kind() != QueryException.Kind.CANCELLED) {
                 throw e;
             }
-            if (options.watch) {
+            if (options.watch || out.checkError()) {
                 exitCode = ExitCode.DONE;
             } else {
                 warn(String.valueOf(e.getMessage()));
@@ -122,8 +124,20 @@ final class QueryRun {
                     .isPresent();
             out.print((isTerminal ? CLEAR_SCREEN : "\n") + Amounts.time(System.currentTimeMillis()) + '\n');
         }
-        options.output.print(ResultRows.of(engine, RESULT), out::print);
+        options.output.print(ResultRows.of(engine, RESULT), this::printText);
         out.flush();
+    }
+
+    /** Ends the query if the reader of a pipe has left. The check flushes, so it is rare. */
+    private void printText(String text) {
+        out.print(text);
+        uncheckedCharacters += text.length();
+        if (uncheckedCharacters > UNCHECKED_CHARACTERS_MAX) {
+            uncheckedCharacters = 0;
+            if (out.checkError()) {
+                engine.cancel();
+            }
+        }
     }
 
     private void write(Function<TableUse, RecordSource> sources, Path file) {

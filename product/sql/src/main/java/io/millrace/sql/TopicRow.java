@@ -39,8 +39,9 @@ record TopicRow(
         }
     }
 
+    /** Sets each string by itself. With the driver's {@code setStrings}, the text of all rows stays on the heap while the query runs. */
     static void write(List<TopicRow> rows, Column column, DuckDBWritableVector vector) {
-        
+
         for (int i = 0; i < rows.size(); i++) {
             TopicRow row = rows.get(i);
             switch (column) {
@@ -48,7 +49,7 @@ record TopicRow(
                 case RECORD_PARTITION -> vector.setInt(i, row.record.partition());
                 case TIME_MS -> vector.setLong(i, row.record.timestamp());
                 case DELETED -> vector.setBoolean(i, row.skipped || row.record.value() == null);
-default -> vector.setString(i, row.text(column));
+                default -> vector.setString(i, row.text(column));
             }
         }
     }

@@ -4,9 +4,12 @@ import static io.millrace.sql.TestTopics.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.Lists;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -84,6 +87,27 @@ class TopicQueryTest {
                 .isSorted();
         topics.values("t", "{'n':0.5}");
         expect("SELECT sum(value.n) FROM t", "200000.5");
+    }
+
+    @Test
+    void keepsNoRecordsOnTheHeap() {
+        var record =
+                new ConsumerRecord<>("t", 0, 0, new byte[0], "x".repeat(2_000).getBytes(StandardCharsets.UTF_8));
+        List<Long> usedBytes = new ArrayList<>();
+        List<ConsumerRecord<byte[], byte[]>> records =
+                Lists.transform(IntStream.rangeClosed(0, 50_000).boxed().toList(), i -> {
+                    if (i % 50_000 == 0) {
+                        System.gc();
+                        usedBytes.add(Runtime.getRuntime().totalMemory()
+                                - Runtime.getRuntime().freeMemory());
+                    }
+                    return record;
+                });
+        Query query = Query.parse(topics.engine, "SELECT max(valueText) FROM t");
+        new TopicQuery(topics.engine, query, topics.decoding, false)
+                .run(_ -> RecordSource.of(records), () -> topics.engine.execute(query.text()));
+        assertThat(usedBytes).hasSize(2);
+        assertThat(usedBytes.getLast() - usedBytes.getFirst()).isLessThan(50_000_000);
     }
 
     @Test

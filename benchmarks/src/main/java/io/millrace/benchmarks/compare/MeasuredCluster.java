@@ -49,28 +49,24 @@ final class MeasuredCluster implements AutoCloseable {
 
     /** Returns the milliseconds from the start of the processes until a Metadata response names all brokers. */
     double start() throws Exception {
+        return growTo(brokers);
+    }
+
+    /** As {@link #start}, for further brokers until so many run. Those of Millrace start one after the other. */
+    double growTo(int count) throws Exception {
         List<List<String>> commands = new ArrayList<>();
-        for (int i = 0; i < brokers; i++) {
+        for (int i = processes.count(); i < count; i++) {
             requireFree(port + i);
             commands.add(program.command(place(i)));
         }
         long start = System.nanoTime();
-        for (int i = 0; i < brokers; i++) {
-            processes.start(commands.get(i));
-            if (!program.isKafka() || i + 1 == brokers) {
-                awaitBrokers(port, i + 1);
+        for (List<String> command : commands) {
+            processes.start(command);
+            if (!program.isKafka() || processes.count() == count) {
+                awaitBrokers(port, processes.count());
             }
         }
         return (System.nanoTime() - start) / 1e6;
-    }
-
-    /** Starts further brokers of Millrace, one after the other, until so many run. */
-    void growTo(int count) throws Exception {
-        for (int i = processes.count(); i < count; i++) {
-            requireFree(port + i);
-            processes.start(program.command(place(i)));
-            awaitBrokers(port, i + 1);
-        }
     }
 
     /** Starts a killed broker again, and waits until it serves. */

@@ -278,7 +278,7 @@ class OperationTableTest {
         var other = new OperationDispatcher(1, target.metadata(), () -> 0, peers, target.history(), target.table());
         var bob = new OperationContext(
                 other,
-                new ClientAccess(new Authorizer(), new KafkaPrincipal("User", "bob"), "127.0.0.1"),
+                new ClientAccess(Authorizer.notEnforced(), new KafkaPrincipal("User", "bob"), "127.0.0.1"),
                 false,
                 _ -> true);
         var request = new DiscardOperation.Request(0, Uuid.randomUuid().toString());

@@ -1,6 +1,7 @@
 package io.millrace.http;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
 
@@ -28,11 +29,14 @@ public record ProxySettings(@Nullable PublicUrl url, boolean allowed) {
         PublicUrl parsed = PublicUrl.parse(url);
         String setting = BrokerConfigs.CONSOLE_PUBLIC_URL + '=' + url;
         if (!login && !insecure) {
-            throw new InvalidConfigurationException(setting + " is not allowed. " + NEEDS_LOGIN);
+            throw new InvalidSettingsException(
+                    setting + " is not allowed. " + NEEDS_LOGIN, BrokerConfigs.CONSOLE_PUBLIC_URL);
         }
         if (parsed.isUnencrypted() && !insecure) {
-            throw new InvalidConfigurationException(setting
-                    + " would send passwords without TLS. Use an https URL, or start the broker with --insecure");
+            throw new InvalidSettingsException(
+                    setting
+                            + " would send passwords without TLS. Use an https URL, or start the broker with --insecure",
+                    BrokerConfigs.CONSOLE_PUBLIC_URL);
         }
         return new ProxySettings(parsed, true);
     }

@@ -1,6 +1,7 @@
 package io.millrace.http;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -38,8 +39,9 @@ public record PublicUrl(String origin, String host, String path) {
     }
 
     private static InvalidConfigurationException invalid(String problem) {
-        return new InvalidConfigurationException(
-                "Invalid value for configuration " + BrokerConfigs.CONSOLE_PUBLIC_URL + ": " + problem);
+        return new InvalidSettingsException(
+                "Invalid value for configuration " + BrokerConfigs.CONSOLE_PUBLIC_URL + ": " + problem,
+                BrokerConfigs.CONSOLE_PUBLIC_URL);
     }
 
     /** Whether passwords would cross a network without TLS. */

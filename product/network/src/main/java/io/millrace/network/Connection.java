@@ -114,7 +114,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Whether the other end may act as a broker. Without TLS it cannot prove that it is one, so this takes a permission. */
     boolean mayBeBroker() {
-        return peer.mayBeBroker() && access.allowsOnCluster(AclOperation.CLUSTER_ACTION);
+        // A starting broker gets the ACLs from the other brokers, and serves no client until then.
+        return peer.mayBeBroker()
+                && (!listener.authorizer().hasAcls() || access.allowsOnCluster(AclOperation.CLUSTER_ACTION));
     }
 
     @Nullable

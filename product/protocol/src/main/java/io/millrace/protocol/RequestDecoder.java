@@ -4,12 +4,8 @@ import io.millrace.protocol.ApiRegistry.VersionRange;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
-import org.apache.kafka.common.message.ApiVersionsRequestData;
-import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
-import org.apache.kafka.common.protocol.types.RawTaggedField;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Decodes request frames. Accepts an ApiVersions request of an unsupported version, with an empty body, since it gets a
@@ -59,9 +55,16 @@ public class RequestDecoder {
                     + " with MILLRACE_JAVA_OPTS=-Xmx<size>");
         }
         try {
-            return range.key() == ApiKeys.PRODUCE
-                    ? new ProduceReader(frame.position(frame.position() + KEY_AND_VERSION), version).read()
-                    : decode(range.key(), version, supported, new BoundedReadable(frame));
+            var reader = new RequestReader(frame.position(frame.position() + KEY_AND_VERSION), range.key(), version);
+            RequestHeader header = reader.header(supported ? version : 0);
+            if (range.key() == ApiKeys.PRODUCE) {
+                return new ApiRequest(header, reader.produceBody());
+            }
+            ApiMessage body = range.key().messageType.newRequest();
+            if (supported) {
+                body.read(new BoundedReadable(frame), version);
+            }
+            return new ApiRequest(header, body);
         } catch (ApiException invalid) {
             throw invalid;
         } catch (RuntimeException malformed) {
@@ -69,23 +72,5 @@ public class RequestDecoder {
                     "Malformed " + range.key().name + " request of version " + version + ": " + malformed.getMessage(),
                     malformed);
         }
-    }
-
-    private static ApiRequest decode(ApiKeys key, short version, boolean supported, BoundedReadable in) {
-        RequestHeaderData data = new RequestHeaderData(in, key.requestHeaderVersion(version));
-        String clientId = data.clientId() == null ? "" : data.clientId();
-        if (!supported) {
-            RequestHeader header = new RequestHeader(key, version, (short) 0, data.correlationId(), clientId);
-            return new ApiRequest(header, new ApiVersionsRequestData());
-        }
-        ApiMessage body = key.messageType.newRequest();
-        body.read(in, version);
-        String user = null;
-        for (RawTaggedField field : data.unknownTaggedFields()) {
-            if (ForwardedUser.isField(field.tag(), field.size())) {
-                user = Utils.utf8(field.data());
-            }
-        }
-        return new ApiRequest(new RequestHeader(key, version, version, data.correlationId(), clientId, user), body);
     }
 }

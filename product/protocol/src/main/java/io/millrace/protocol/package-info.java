@@ -9,7 +9,7 @@
  * RecordBatchFormat  header fields of record batches
  * </pre>
  *
- * <p>{@code ProduceReader} decodes Produce requests without Kafka's generated classes, which cost more CPU.
+ * <p>{@code RequestReader} decodes headers and Produce requests without Kafka's generated classes, which cost more CPU.
  */
 @NullMarked
 package io.millrace.protocol;

@@ -47,7 +47,7 @@ class ProduceAcknowledgementTest {
     @Test
     void theHandCodedMessagesKnowTheLatestVersion() {
         assertThat(LATEST)
-                .as("a new version may need changes in ProduceReader and AcknowledgementEncoding")
+                .as("a new version may need changes in RequestReader and AcknowledgementEncoding")
                 .isEqualTo((short) 13);
     }
 

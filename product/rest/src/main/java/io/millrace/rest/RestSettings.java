@@ -3,6 +3,7 @@ package io.millrace.rest;
 import io.millrace.http.PublicUrl;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -44,9 +45,10 @@ public record RestSettings(Set<String> origins, int bodyBytesMax) {
     }
 
     private static InvalidConfigurationException invalid(String entry) {
-        return new InvalidConfigurationException(
-                "Invalid value " + entry + " for configuration " + BrokerConfigs.HTTP_ALLOWED_ORIGINS
-                        + ": must be an origin without a path, such as https://app.example.com");
+        return InvalidSettingsException.invalid(
+                BrokerConfigs.HTTP_ALLOWED_ORIGINS,
+                entry,
+                "must be an origin without a path, such as https://app.example.com");
     }
 
     /** The headers that let a page read a response; empty if it may not. */

@@ -73,6 +73,15 @@ public record BrokerConfig(
         return BrokerConfigParser.environmentVariables();
     }
 
+    /** Returns the key that a name sets, which differs for aliases and older names. */
+    public static String keyOf(String name) {
+        return switch (name) {
+            case BrokerConfigParser.DATA_DIR -> BrokerConfigs.LOG_DIRS;
+            case BrokerConfigParser.LISTEN -> BrokerConfigs.LISTENERS;
+            default -> BrokerConfigs.currentName(name);
+        };
+    }
+
     /** The values of all keys, with defaults. */
     ConfigValues values() {
         return EffectiveConfig.staticValues(properties);

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import static io.millrace.metadata.config.keys.InvalidSettingsException.invalid;
+
 import io.millrace.http.ProxySettings;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.ListenerKeys;
@@ -9,6 +11,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import io.millrace.monitoring.metrics.export.OtlpSettings;
 import io.millrace.rest.RestSettings;
 import io.millrace.security.ClusterSecrets;
@@ -42,8 +45,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  */
 final class BrokerConfigParser {
-    private static final String DATA_DIR = "data.dir";
-    private static final String LISTEN = "listen";
+    static final String DATA_DIR = "data.dir";
+    static final String LISTEN = "listen";
     private static final String CLUSTER_ID = "cluster.id";
     private static final String JOIN = "join";
     private static final String JOIN_KEY = "join.key";
@@ -115,8 +118,11 @@ final class BrokerConfigParser {
     private static void putForAlias(Map<String, String> properties, String key, String value, String alias) {
         @Nullable String other = properties.put(key, value);
         if (other != null && !other.trim().equals(value.trim())) {
-            throw new InvalidConfigurationException(key + "=" + other + " contradicts " + alias + "=" + value
-                    + ": both are names of the same setting. Set only one of them");
+            throw new InvalidSettingsException(
+                    key + "=" + other + " contradicts " + alias + "=" + value
+                            + ": both are names of the same setting. Set only one of them",
+                    key,
+                    alias);
         }
     }
 
@@ -182,18 +188,18 @@ final class BrokerConfigParser {
             String key = file == null ? text : TextInput.read(Path.of(file.trim()));
             return key == null ? Optional.empty() : Optional.of(ClusterSecrets.parse(key));
         } catch (IOException e) {
-            throw new InvalidConfigurationException(
-                    "Invalid value " + file + " for configuration " + JOIN_KEY_FILE + ": the file cannot be read");
+            throw invalid(JOIN_KEY_FILE, String.valueOf(file), "the file cannot be read");
         } catch (IllegalArgumentException e) {
-            throw new InvalidConfigurationException("Invalid value for configuration "
-                    + (file == null ? JOIN_KEY : JOIN_KEY_FILE) + ": " + e.getMessage());
+            String source = file == null ? JOIN_KEY : JOIN_KEY_FILE;
+            throw new InvalidSettingsException(
+                    "Invalid value for configuration " + source + ": " + e.getMessage(), source);
         }
     }
 
     private static Uuid clusterId(String text) {
         if (!text.trim().matches("[\\w-]{22}") || Uuid.RESERVED.contains(Uuid.fromString(text.trim()))) {
-            throw new InvalidConfigurationException("Invalid value " + text + " for configuration " + CLUSTER_ID
-                    + ": must be a random UUID in 22 characters of Base64. Remove it to get a random id");
+            throw invalid(
+                    CLUSTER_ID, text, "must be a random UUID in 22 characters of Base64. Remove it to get a random id");
         }
         return Uuid.fromString(text.trim());
     }
@@ -203,8 +209,7 @@ final class BrokerConfigParser {
             return false;
         }
         if (!text.trim().equals("true")) {
-            throw new InvalidConfigurationException(
-                    "Invalid value " + text + " for configuration " + INSECURE + ": must be true or false");
+            throw invalid(INSECURE, text, "must be true or false");
         }
         return true;
     }

@@ -1,5 +1,7 @@
 package io.millrace.server;
 
+import static io.millrace.metadata.config.keys.InvalidSettingsException.invalid;
+
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -29,8 +31,7 @@ record ListenerConfig(String name, String host, int port, SecurityProtocol proto
     static ListenerConfig parse(String key, String text) {
         Matcher matcher = FORMAT.matcher(text.trim());
         if (!matcher.matches() || Integer.parseInt(matcher.group(4)) > PORT_MAX) {
-            throw new InvalidConfigurationException("Invalid value " + text + " for configuration " + key
-                    + ": must be NAME://HOST:PORT with a port from 0 to " + PORT_MAX);
+            throw invalid(key, text, "must be NAME://HOST:PORT with a port from 0 to " + PORT_MAX);
         }
         String host = matcher.group(2) == null ? matcher.group(3) : matcher.group(2);
         return new ListenerConfig(matcher.group(1), host, Integer.parseInt(matcher.group(4)));

@@ -1,9 +1,12 @@
 package io.millrace.server;
 
+import static io.millrace.metadata.config.keys.InvalidSettingsException.invalid;
+
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerSaslKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.SaslExchange;
 import io.millrace.server.settings.InsecureListenerException;
@@ -58,8 +61,11 @@ final class ListenerConfigParser {
                 .map(listener -> listener.withProtocol(protocol(listener)))
                 .toList();
         if (listeners.isEmpty()) {
-            throw new InvalidConfigurationException("Invalid value " + String.join(",", texts) + " for configuration "
-                    + BrokerConfigs.LISTENERS + ": " + whyEmpty());
+            throw new InvalidSettingsException(
+                    "Invalid value " + String.join(",", texts) + " for configuration " + BrokerConfigs.LISTENERS + ": "
+                            + whyEmpty(),
+                    BrokerConfigs.LISTENERS,
+                    CONTROLLER_NAMES);
         }
         for (ListenerConfig listener : listeners) {
             validate(listener, insecure);
@@ -151,7 +157,7 @@ final class ListenerConfigParser {
         } catch (InvalidConfigurationException e) {
             // Its message would ask for the name of a listener, which does not belong here.
         }
-        throw new InvalidConfigurationException("Invalid value " + text + " for configuration join: must be HOST:PORT");
+        throw invalid(JOIN, text, "must be HOST:PORT");
     }
 
     private List<ListenerConfig> parse(String key, List<String> texts) {
@@ -203,8 +209,11 @@ final class ListenerConfigParser {
         if (mechanisms.isPresent()
                 && (split(mechanisms.get()).isEmpty()
                         || !SaslExchange.MECHANISMS.containsAll(split(mechanisms.get())))) {
-            throw new InvalidConfigurationException("Invalid value " + mechanisms.get() + " for configuration "
-                    + BrokerSaslKeys.MECHANISMS + ": supported are " + String.join(", ", SaslExchange.MECHANISMS));
+            throw new InvalidSettingsException(
+                    "Invalid value " + mechanisms.get() + " for configuration " + BrokerSaslKeys.MECHANISMS
+                            + ": supported are " + String.join(", ", SaslExchange.MECHANISMS),
+                    ListenerKeys.name(listener.name(), BrokerSaslKeys.MECHANISMS),
+                    BrokerSaslKeys.MECHANISMS);
         }
     }
 
@@ -219,7 +228,7 @@ final class ListenerConfigParser {
         try {
             return users == null ? ConfiguredUsers.NONE : ConfiguredUsers.parse(listener, users);
         } catch (IllegalArgumentException e) {
-            throw new InvalidConfigurationException("Invalid value of configuration " + key + ": " + e.getMessage());
+            throw new InvalidSettingsException("Invalid value of configuration " + key + ": " + e.getMessage(), key);
         }
     }
 
@@ -262,11 +271,6 @@ final class ListenerConfigParser {
         } catch (UnknownHostException e) {
             throw invalid(key, listener, "the host name does not resolve");
         }
-    }
-
-    private static InvalidConfigurationException invalid(String key, ListenerConfig listener, String problem) {
-        return new InvalidConfigurationException(
-                "Invalid value " + listener + " for configuration " + key + ": " + problem);
     }
 
     private static List<String> split(String text) {

@@ -1,12 +1,12 @@
 package io.millrace.broker.changes;
 
-import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ForwardingHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.audit.ChangeSink;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.released.ReleasedClientIds;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -108,7 +108,7 @@ public final class AuditedRequests<Q extends ApiMessage> extends ForwardingHandl
     /** False for dry runs, and for the ordinary work of consumers and brokers. */
     private static boolean isChange(RequestContext context, ApiMessage request) {
         return switch (request) {
-            case OffsetCommitRequestData commit -> OffsetChanges.isReset(commit, context.clientId());
+            case OffsetCommitRequestData commit -> ReleasedClientIds.isReset(commit, context.clientId());
             case WriteTxnMarkersRequestData _ -> !context.mayBeBroker();
             case CreateTopicsRequestData data -> !data.validateOnly();
             case CreatePartitionsRequestData data -> !data.validateOnly();

@@ -258,11 +258,12 @@ final class RequestedChanges {
         ConfigResource.Type type = ConfigResource.Type.forId(typeId);
         ConfigResource resource = new ConfigResource(type, name);
         String kind = type.name().toLowerCase(Locale.ROOT);
-        audit(error, "configuration of " + kind + ' ' + name);
+        String shownName = name.isEmpty() ? "(all)" : name;
+        audit(error, "configuration of " + kind + ' ' + shownName);
         Predicate<String> isSecret = key -> type == ConfigResource.Type.BROKER
                 && BrokerConfigs.catalogue().find(key).map(ConfigKey::sensitive).orElse(true);
         differences(before.configs(resource), after.configs(resource), isSecret)
-                .forEach(change -> addToHistory(error, kind, name.isEmpty() ? "(all)" : name, change));
+                .forEach(change -> addToHistory(error, kind, shownName, change));
     }
 
     private void quota(AlterClientQuotasResponseData.EntryData entry) {

@@ -1,10 +1,10 @@
 package io.millrace.broker.changes;
 
-import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.metadata.ClusterImage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -66,6 +66,14 @@ final class RequestedResets {
     }
 
     private void report(String group) {
-        accepted.forEach((topic, offsets) -> sink.changed("group", group, OffsetChanges.describe(topic, offsets)));
+        accepted.forEach((topic, offsets) -> sink.changed("group", group, text(topic, offsets)));
+    }
+
+    /** @param offsets by partition */
+    private static String text(String topic, Map<Integer, Long> offsets) {
+        return new TreeMap<>(offsets)
+                .entrySet().stream()
+                        .map(offset -> topic + '-' + offset.getKey() + " to " + offset.getValue())
+                        .collect(Collectors.joining(", ", "offsets reset: ", ""));
     }
 }

@@ -38,12 +38,7 @@ record ControlledShutdown(
     void run() {
         try {
             transferPartitions();
-            if (QuorumVoters.hasTwoBrokers(metadata.image())) {
-                leaveQuorumOfTwo();
-            } else {
-                transferControllerAfterChangeOfVoters();
-                awaitChangeOfVoters();
-            }
+            leaveQuorum(QuorumVoters.hasTwoBrokers(metadata.image()));
         } catch (IOException e) {
             LOG.info("This broker stops before others have taken over everything that it leads: {}", e.getMessage());
         }
@@ -65,22 +60,34 @@ record ControlledShutdown(
     }
 
     /**
-     * The controller cannot hand over during a change, and the voter that it is adding may be its only successor. A change can also begin
-     * just before the transfer, which then fails and is repeated.
+     * Hands over the controller role, and stays while a change of the voters needs this broker's vote. The controller cannot hand over during
+     * a change. One can also begin just before the transfer, which then fails and is repeated.
+     *
+     * @param ofTwo whether there is only one other broker, which has to make itself the only voter
      */
-    private void transferControllerAfterChangeOfVoters() throws IOException {
+    private void leaveQuorum(boolean ofTwo) throws IOException {
         long startNanos = System.nanoTime();
-        while (true) {
-            boolean isLastAttempt = System.nanoTime() - startNanos >= VOTER_CHANGE_MAX.toNanos();
-            if (isLastAttempt || !membership.isLeader() || !membership.isChanging()) {
-                try {
-                    transferController();
-                    return;
-                } catch (IOException e) {
-                    if (isLastAttempt || !membership.isChanging()) {
-                        throw e;
-                    }
+        long limitNanos = (ofTwo ? LEAVE_QUORUM_MAX : VOTER_CHANGE_MAX.plus(CONTROLLER_MAX)).toNanos();
+        while (ofTwo ? isNeededByOtherBroker() : isNeededBySuccessor()) {
+            if (System.nanoTime() - startNanos > limitNanos) {
+                if (ofTwo) {
+                    LOG.warn(
+                            "The other broker has not become the only voter in time. Until this broker runs again, the cluster may be unable to change its metadata");
                 }
+                return;
+            }
+            try {
+                if (!membership.isChanging()) {
+                    transferController();
+                }
+            } catch (IOException e) {
+                if (!ofTwo && !membership.isChanging()) {
+                    throw e;
+                }
+                LOG.debug("No other broker has become the controller, will retry", e);
+            }
+            if (!ofTwo && !isChangingVoters()) {
+                limitNanos = Math.min(limitNanos, System.nanoTime() - startNanos + CONTROLLER_MAX.toNanos());
             }
             StartupWait.sleep(CHECK_INTERVAL.toMillis());
         }
@@ -99,35 +106,6 @@ record ControlledShutdown(
         }
     }
 
-    private void awaitChangeOfVoters() throws IOException {
-        long startNanos = System.nanoTime();
-        while ((isOneOfTwoVoters() || membership.isChanging())
-                && !successors().isEmpty()
-                && System.nanoTime() - startNanos < CONTROLLER_MAX.toNanos()) {
-            StartupWait.sleep(CHECK_INTERVAL.toMillis());
-        }
-    }
-
-    /** The other broker makes itself the only voter, and needs this broker's vote until that is committed. */
-    private void leaveQuorumOfTwo() throws IOException {
-        long startNanos = System.nanoTime();
-        while (isNeededByOtherBroker()) {
-            if (System.nanoTime() - startNanos > LEAVE_QUORUM_MAX.toNanos()) {
-                LOG.warn(
-                        "The other broker has not become the only voter in time. Until this broker runs again, the cluster may be unable to change its metadata");
-                return;
-            }
-            try {
-                if (!membership.isChanging()) {
-                    transferController();
-                }
-            } catch (IOException e) {
-                LOG.debug("The other broker has not become the controller, will retry", e);
-            }
-            StartupWait.sleep(CHECK_INTERVAL.toMillis());
-        }
-    }
-
     /** As long as its image shows this broker as unfenced, it may not have heard that it is being made a voter. */
     private boolean isNeededByOtherBroker() throws IOException {
         ClusterImage image = metadata.image();
@@ -139,20 +117,22 @@ record ControlledShutdown(
         return otherRuns && (image.isActiveBroker(brokerId) || membership.mayHaveSeveralVoters());
     }
 
-    private boolean isOneOfTwoVoters() throws IOException {
-        List<String> voters = voters();
-        return voters.size() == 2 && voters.stream().anyMatch(this::isSelf);
+    /** The voter that the controller is adding may be its only successor. */
+    private boolean isNeededBySuccessor() throws IOException {
+        return isChangingVoters()
+                || (!successors().isEmpty()
+                        && (membership.isLeader() || membership.isChanging() || isOneOfTwoVoters()));
     }
 
-    private List<String> voters() throws IOException {
-        return membership.members().stream()
-                .filter(QuorumMember::isVoter)
-                .map(QuorumMember::peer)
-                .toList();
+    private boolean isChangingVoters() {
+        return membership.isLeader() && membership.isChanging();
     }
 
-    private boolean isSelf(String peer) {
-        return peer.startsWith(brokerId + ".");
+    private boolean isOneOfTwoVoters() {
+        List<QuorumMember> voters =
+                membership.members().stream().filter(QuorumMember::isVoter).toList();
+        return voters.size() == 2
+                && voters.stream().anyMatch(voter -> voter.peer().startsWith(brokerId + "."));
     }
 
     private List<String> successors() throws IOException {

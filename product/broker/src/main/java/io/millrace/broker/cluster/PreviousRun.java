@@ -2,27 +2,20 @@ package io.millrace.broker.cluster;
 
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.local.CleanShutdownFile;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import io.millrace.system.BootId;
 import java.util.Optional;
-import java.util.UUID;
 import org.apache.kafka.common.Uuid;
 
 /** Determines which records this broker may have lost at the end of its previous run. */
 final class PreviousRun {
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private PreviousRun() {}
 
     /** Identifies the time since this machine was started. Zeros if the operating system has no such id. */
     static Uuid bootId() {
-        try {
-            UUID id = UUID.fromString(Files.readString(BOOT_ID).trim());
-            return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());
-        } catch (IOException | IllegalArgumentException e) {
-            return Uuid.ZERO_UUID;
-        }
+        return BootId.read()
+                .map(id -> new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits()))
+                .orElse(Uuid.ZERO_UUID);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.millrace.broker.load;
 
+import io.millrace.system.BootId;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
@@ -13,16 +14,16 @@ import org.slf4j.LoggerFactory;
 /** Identifies file systems across brokers, by machine and device number. Containers on one machine get the same ids. May block. */
 final class FileSystemIds {
     private static final Logger LOG = LoggerFactory.getLogger(FileSystemIds.class);
-    private static final Path BOOT_ID = Path.of("/proc/sys/kernel/random/boot_id");
 
     private FileSystemIds() {}
 
     /** Returns an id that no other directory has if the operating system does not name the device. */
     static Uuid of(Path directory) {
         try {
-            String machine = Files.exists(BOOT_ID)
-                    ? Files.readString(BOOT_ID)
-                    : InetAddress.getLocalHost().getHostName();
+            UUID boot = BootId.read().orElse(null);
+            // Released brokers include the line break, and all brokers must compute the same id.
+            String machine =
+                    boot != null ? boot + "\n" : InetAddress.getLocalHost().getHostName();
             String name = machine + ':' + Files.getAttribute(directory, "unix:dev");
             UUID id = UUID.nameUUIDFromBytes(name.getBytes(StandardCharsets.UTF_8));
             return new Uuid(id.getMostSignificantBits(), id.getLeastSignificantBits());

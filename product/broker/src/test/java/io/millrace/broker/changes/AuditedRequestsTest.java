@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.ClusterImage;
 import java.util.Set;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.AlterConfigsRequestData;
+import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.Test;
 
@@ -26,5 +29,18 @@ class AuditedRequestsTest {
             assertThat(changes.describe(key.messageType.newRequest(), key.messageType.newResponse()))
                     .hasSizeLessThan(2);
         }
+    }
+
+    @Test
+    void namesAllBrokersForAClusterWideSetting() {
+        var response = new AlterConfigsResponseData();
+        response.responses()
+                .add(new AlterConfigsResponseData.AlterConfigsResourceResponse()
+                        .setResourceType(ConfigResource.Type.BROKER.id()));
+        var changes = new RequestedChanges(ClusterImage.EMPTY, ClusterImage.EMPTY, (_, _, _) -> {});
+
+        assertThat(changes.describe(new AlterConfigsRequestData(), response))
+                .extracting(RequestedChanges.Audited::resource)
+                .containsExactly("configuration of broker (all)");
     }
 }

@@ -9,12 +9,12 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
-import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.repair.MovePlan;
 import io.millrace.metadata.repair.MoveRequest.Progress;
 import io.millrace.metadata.repair.MoveRequest.State;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationType.Empty;
+import io.millrace.protocol.released.ReleasedClientIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,7 +50,7 @@ abstract class ReassignmentCommand extends AdminCommand {
     private long lastProgressMs;
 
     ReassignmentCommand() {
-        client.requireClientId(PinnedReplicas.PLANNER_CLIENT_ID);
+        client.requireClientId(ReleasedClientIds.PLANNED_MOVES);
     }
 
     void requireValidOptions() {

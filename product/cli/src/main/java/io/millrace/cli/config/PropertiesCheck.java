@@ -5,6 +5,7 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.settings.InsecureListenerException;
 import java.util.Comparator;
@@ -23,7 +24,6 @@ final class PropertiesCheck {
     private static final String WHOLE_FILE = "(file)";
 
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{[^}]+}");
-    private static final Pattern WORD = Pattern.compile("[\\w-]+(\\.[\\w-]+)*");
 
     private final Map<String, String> properties;
     private final Map<String, KeyVerdict> verdicts = new TreeMap<>();
@@ -98,26 +98,25 @@ final class PropertiesCheck {
             return true;
         } catch (InsecureListenerException e) {
             report(
-                    String.valueOf(e.getMessage()),
+                    e.problems().getFirst().keys(),
                     Status.WORKS_DIFFERENTLY,
                     "Startup fails, because " + e.reason(),
                     file);
+        } catch (InvalidSettingsException e) {
+            e.problems().forEach(problem -> report(problem.keys(), Status.INVALID, problem.message(), file));
         } catch (InvalidConfigurationException e) {
-            String.valueOf(e.getMessage()).lines().forEach(problem -> report(problem, Status.INVALID, problem, file));
+            report(List.of(), Status.INVALID, String.valueOf(e.getMessage()), file);
         }
         return false;
     }
 
-    /** Assigns a problem to the first key that its message names. */
-    private void report(String problem, Status status, String advice, Map<String, String> file) {
-        String key = WORD.matcher(problem)
-                .results()
-                .flatMap(word -> file.keySet().stream()
-                        .filter(name -> BrokerConfigs.currentName(name).equals(word.group())))
+    /** Assigns a problem to the first of its keys that the file sets, under any name. */
+    private void report(List<String> keys, Status status, String advice, Map<String, String> file) {
+        String key = keys.stream()
+                .flatMap(cause -> file.keySet().stream()
+                        .filter(name ->
+                                name.equals(cause) || BrokerConfig.keyOf(name).equals(cause)))
                 .findFirst()
-                .or(() -> file.keySet().stream()
-                        .filter(name -> problem.contains("name: " + name))
-                        .findFirst())
                 .orElse(WHOLE_FILE);
 
         verdicts.put(key, new KeyVerdict(key, status, advice));

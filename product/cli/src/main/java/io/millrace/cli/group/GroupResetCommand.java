@@ -1,6 +1,5 @@
 package io.millrace.cli.group;
 
-import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
@@ -10,6 +9,7 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.LogOffsets;
+import io.millrace.protocol.released.ReleasedClientIds;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -78,7 +78,7 @@ final class GroupResetCommand extends AdminCommand {
     boolean dryRun;
 
     GroupResetCommand() {
-        client.useClientId(OffsetChanges.RESET_CLIENT_ID);
+        client.useClientId(ReleasedClientIds.GROUP_RESET);
     }
 
     @Override

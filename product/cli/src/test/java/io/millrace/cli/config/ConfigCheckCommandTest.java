@@ -9,9 +9,12 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class ConfigCheckCommandTest {
     private Path file = Path.of("");
@@ -98,5 +101,20 @@ class ConfigCheckCommandTest {
                         "sasl.enabled.mechanisms|invalid",
                         "ssl.keystore.password|invalid|Millrace does not replace",
                         "invalid: 4,");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "num.partitions, num.io.threads",
+        "listen, nowhere",
+        "group.max.session.timeout.ms, 1",
+        "metrics.otlp.endpoint, ftp://host",
+        "cluster.id, num.io.threads"
+    })
+    void blamesTheKeyThatCausesAProblemWhateverItsMessageNames(String key, String value) {
+        assertThat(PropertiesCheck.check(Map.of(key, value, "num.io.threads", "8")))
+                .filteredOn(KeyVerdict::isInvalid)
+                .extracting(KeyVerdict::key)
+                .containsExactly(key);
     }
 }

@@ -119,7 +119,7 @@ public record MovesPage(ConsoleView view) {
                     "No other broker can take the replicas of broker " + broker.id() + ". Add a broker first");
         }
         boolean cordons = request.flag("apply") && !broker.fenced();
-        boolean wasCordoned = view.isCordoned(broker);
+        String cordonedBefore = view.cordonedLogDirs(broker.id());
         if (cordons) {
             cordon(broker, Optional.of("*"));
         }
@@ -134,8 +134,8 @@ public record MovesPage(ConsoleView view) {
         try {
             return run(request, broker.id(), moves, _ -> "drain").put("staying", staying);
         } catch (ApiException refusal) {
-            if (cordons && !wasCordoned) {
-                cordon(broker, Optional.empty());
+            if (cordons) {
+                cordon(broker, Optional.of(cordonedBefore).filter(directories -> !directories.isEmpty()));
             }
             throw refusal;
         }

@@ -2,7 +2,6 @@ package io.millrace.console.gateway;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.OffsetChanges;
 import io.millrace.broker.activity.ReportOperation;
 import io.millrace.broker.lag.Await;
 import io.millrace.broker.lag.ConsumerLag.PartitionLag;
@@ -25,6 +24,7 @@ import io.millrace.metadata.config.CordonedLogDirs;
 import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.operation.OperationClient;
+import io.millrace.protocol.released.ReleasedClientIds;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
@@ -79,7 +79,7 @@ public final class UserGateway implements ConsoleView {
         this.sources = sources;
         this.requests = new UserRequests(
                 sources.broker(),
-                new ForwardedUser(principal, address, OffsetChanges.CONSOLE_CLIENT_ID),
+                new ForwardedUser(principal, address, ReleasedClientIds.CONSOLE),
                 blocking,
                 eventLoop);
         this.access = requests.access();
@@ -199,6 +199,12 @@ public final class UserGateway implements ConsoleView {
     public boolean isCordoned(BrokerRegistration broker) {
         requireOnCluster(AclOperation.DESCRIBE);
         return CordonedLogDirs.coverAll(image(), broker);
+    }
+
+    @Override
+    public String cordonedLogDirs(int brokerId) {
+        requireOnCluster(AclOperation.DESCRIBE);
+        return CordonedLogDirs.dynamicValue(image(), brokerId);
     }
 
     @Override

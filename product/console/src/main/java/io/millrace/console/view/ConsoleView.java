@@ -127,6 +127,9 @@ public interface ConsoleView {
 
     boolean isCordoned(BrokerRegistration broker);
 
+    /** The dynamic value of {@code cordoned.log.dirs}; empty without one. */
+    String cordonedLogDirs(int brokerId);
+
     boolean isInMaintenance(BrokerRegistration broker);
 
     boolean seesTopic(String name);

@@ -12,6 +12,7 @@ import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class MovesPageTest {
     private final BrokerRegistration drained = broker(0);
-    private boolean isCordoned;
+    private String cordoned = "";
 
     private static BrokerRegistration broker(int id) {
         return new BrokerRegistration(id, Uuid.randomUuid(), 0, List.of(), null, false);
@@ -35,12 +36,15 @@ class MovesPageTest {
             case "runningBrokers" -> List.of();
             case "placement" -> Map.of();
             case "operations" -> operations;
-            case "isCordoned" -> isCordoned && drained.equals(arguments[0]);
+            case "cordonedLogDirs" -> cordoned;
+            case "isCordoned" -> cordoned.equals("*") && drained.equals(arguments[0]);
             case "send" -> {
-                isCordoned = ((IncrementalAlterConfigsRequestData) arguments[2])
+                cordoned = ((IncrementalAlterConfigsRequestData) arguments[2])
                         .resources().stream()
                                 .flatMap(resource -> resource.configs().stream())
-                                .anyMatch(config -> "*".equals(config.value()));
+                                .map(config -> Objects.toString(config.value(), ""))
+                                .findFirst()
+                                .orElseThrow();
                 yield arguments[3];
             }
             default -> throw new AssertionError(method);
@@ -50,16 +54,16 @@ class MovesPageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void refusedDrainLeavesTheCordonAsItWas(boolean before) {
-        isCordoned = before;
+    @ValueSource(strings = {"", "/disk1", "*"})
+    void refusedDrainLeavesTheCordonAsItWas(String before) {
+        cordoned = before;
         var page = new MovesPage(cluster(_ -> {
-            assertThat(isCordoned).isTrue();
+            assertThat(cordoned).isEqualTo("*");
             return Optional.of(OperationReply.failed(Errors.NOT_CONTROLLER, "No controller"));
         }));
 
         assertThatThrownBy(() -> page.drain(ConsoleRequest.ofQuery("broker=0&apply=true")))
                 .hasMessage("No controller");
-        assertThat(isCordoned).isEqualTo(before);
+        assertThat(cordoned).isEqualTo(before);
     }
 }

@@ -45,7 +45,7 @@ public record CordonedLogDirs(List<String> names) {
         return dynamicValue(image, brokerId).equals(ALL);
     }
 
-    private static String dynamicValue(ClusterImage image, int brokerId) {
+    public static String dynamicValue(ClusterImage image, int brokerId) {
         return image.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId)))
                 .getOrDefault(BrokerConfigs.CORDONED_LOG_DIRS, "");
     }

@@ -8,6 +8,7 @@ import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigKey.Scope;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.InvalidSettingsException.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -61,7 +62,9 @@ final class DynamicBrokerConfigRules {
 
     /** Checks that the values after a change do not contradict each other. */
     static void checkConflicts(ConfigValues changed) {
-        List<String> conflicts = BrokerConfigConflicts.find(changed);
+        List<String> conflicts = BrokerConfigConflicts.find(changed).stream()
+                .map(Problem::message)
+                .toList();
         if (!conflicts.isEmpty()) {
             throw new InvalidRequestException(String.join("; ", conflicts));
         }

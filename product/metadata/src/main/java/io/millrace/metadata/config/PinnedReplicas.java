@@ -20,22 +20,11 @@ public final class PinnedReplicas {
 
     public static final String KEY = "millrace.replicas.pinned";
 
-    /**
-     * Released commands execute drains and rebalances with Kafka's request, and so do today's below feature level 9. Only this client id tells
-     * them from a manual assignment. Without the exception, one such run would take its partitions out of automatic balancing for good.
-     */
-    public static final String PLANNER_CLIENT_ID = "millrace-cluster-moves";
-
     private PinnedReplicas() {}
 
     /** Whether the cluster can keep marks. */
     public static boolean areKept(ClusterImage image) {
         return image.featureLevel() >= FeatureLevel.SELF_REPAIR;
-    }
-
-    /** Whether the reassignments of a client pin their partitions. */
-    public static boolean arePinnedBy(ClusterImage image, String clientId) {
-        return areKept(image) && !clientId.equals(PLANNER_CLIENT_ID);
     }
 
     /** The mark of a topic; empty if no partition is pinned. */

@@ -5,6 +5,8 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
+import io.millrace.metadata.config.keys.InvalidSettingsException.Problem;
 import io.millrace.metadata.config.keys.KafkaBrokerKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,22 +43,23 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
     public static StaticConfig parse(Map<String, String> properties) {
         Map<String, String> values = new HashMap<>();
         List<String> withoutEffect = new ArrayList<>();
-        List<String> problems = new ArrayList<>();
+        List<Problem> problems = new ArrayList<>();
         boolean hasPlugins = KafkaBrokerKeys.namePlugin(properties.keySet());
         new TreeMap<>(properties).forEach((name, text) -> {
             try {
                 parse(name, text.trim(), hasPlugins, values, withoutEffect);
             } catch (InvalidConfigurationException e) {
-                problems.add(String.valueOf(e.getMessage()));
+                problems.add(Problem.of(String.valueOf(e.getMessage()), name));
             }
         });
         if (problems.isEmpty()) {
             ConfigValues parsed = EffectiveConfig.staticValues(new StaticConfig(values, List.of()));
             problems.addAll(BrokerConfigConflicts.find(parsed));
-            deriveTieredStorage(parsed, values, withoutEffect).ifPresent(problems::add);
+            deriveTieredStorage(parsed, values, withoutEffect)
+                    .ifPresent(problem -> problems.add(Problem.of(problem, BrokerRemoteKeys.SYSTEM_ENABLE)));
         }
         if (!problems.isEmpty()) {
-            throw new InvalidConfigurationException(String.join(System.lineSeparator(), problems));
+            throw new InvalidSettingsException(problems);
         }
         return new StaticConfig(values, withoutEffect);
     }

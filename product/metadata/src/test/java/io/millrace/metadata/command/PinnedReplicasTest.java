@@ -20,6 +20,7 @@ import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.controller.MissingReplicaPlacement;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
+import io.millrace.protocol.released.ReleasedClientIds;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -84,14 +85,13 @@ class PinnedReplicasTest {
     @Test
     void pinsNothingBelowItsFeatureLevelOrForPlansOfTheCommandLine() {
         create(FeatureLevel.ACCESS);
-        assertThat(PinnedReplicas.arePinnedBy(image, "adminclient-1")).isFalse();
+        assertThat(PinnedReplicas.areKept(image)).isFalse();
 
         image = ClusterImage.EMPTY;
         create(FeatureLevel.SELF_REPAIR);
-        assertThat(PinnedReplicas.arePinnedBy(image, "adminclient-1")).isTrue();
-        assertThat(PinnedReplicas.arePinnedBy(image, "console")).isTrue();
-        assertThat(PinnedReplicas.arePinnedBy(image, PinnedReplicas.PLANNER_CLIENT_ID))
-                .isFalse();
+        assertThat(PinnedReplicas.areKept(image)).isTrue();
+        assertThat(ReleasedClientIds.isPlannedMove("console")).isFalse();
+        assertThat(ReleasedClientIds.isPlannedMove("millrace-cluster-moves")).isTrue();
     }
 
     @Test

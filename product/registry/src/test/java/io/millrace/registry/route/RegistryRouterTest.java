@@ -43,8 +43,9 @@ import org.pcollections.TreePVector;
 /** The router of broker 0. The test answers for the other brokers. */
 @Timeout(120)
 class RegistryRouterTest {
-    private static final ClientAccess ANN =
-            new ClientAccess(new Authorizer(), new KafkaPrincipal("User", "ann"), "10.0.0.1").withClientId("my app");
+    private static final ClientAccess ANN = new ClientAccess(
+                    Authorizer.notEnforced(), new KafkaPrincipal("User", "ann"), "10.0.0.1")
+            .withClientId("my app");
     private static final RegistryRequest READ = RegistryRequest.get("/schemas/ids/1");
     private static final RegistryResponse LOCAL = new RegistryResponse(200, "local");
     private static final RegistryResponse EMPTY = new RegistryResponse(404, "empty");

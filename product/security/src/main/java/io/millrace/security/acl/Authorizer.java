@@ -12,6 +12,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * Decides which principal may do what. The metadata log's thread hands it changed ACLs and super users; any thread asks it.
+ * Until it has the ACLs, it denies everything.
  */
 public final class Authorizer {
     private static final int DECISION_BYTES = 250;
@@ -23,7 +24,7 @@ public final class Authorizer {
     private static final String ALL_NAMES = "*";
 
     private final AccessListener listener;
-    private volatile State state = new State(AclIndex.EMPTY, false, Settings.NONE);
+    private volatile State state = new State(AclIndex.EMPTY, true, Settings.NONE);
 
     /**
      * Settings of a broker.
@@ -44,6 +45,11 @@ public final class Authorizer {
 
     /** Guarded by this object. */
     private boolean isEnforcedByCluster;
+
+    /** Guarded by this object. They take effect with the first ACLs. */
+    private Settings configured = Settings.NONE;
+
+    private volatile boolean hasAcls;
 
     private record Question(
             KafkaPrincipal principal, String host, AclOperation operation, ResourceType type, String name) {}
@@ -86,6 +92,13 @@ public final class Authorizer {
         this.listener = listener;
     }
 
+    /** Returns the authorizer of a cluster that has never had an ACL. */
+    public static Authorizer notEnforced() {
+        var authorizer = new Authorizer();
+        authorizer.update(Set.of(), false);
+        return authorizer;
+    }
+
     AccessListener listener() {
         return listener;
     }
@@ -93,14 +106,21 @@ public final class Authorizer {
     /** Uses these ACLs from now on. */
     public synchronized void update(Collection<AclBinding> acls, boolean enforced) {
         isEnforcedByCluster = enforced;
-        state = new State(new AclIndex(acls), enforced, state.settings);
+        state = new State(new AclIndex(acls), enforced, configured);
+        hasAcls = true;
     }
 
     /** Uses these settings from now on. */
     public synchronized void configure(Settings settings) {
-        if (!settings.equals(state.settings)) {
+        configured = settings;
+        if (hasAcls && !settings.equals(state.settings)) {
             state = new State(state.acls, isEnforcedByCluster, settings);
         }
+    }
+
+    /** False until the first {@link #update}. */
+    public boolean hasAcls() {
+        return hasAcls;
     }
 
     /** Whether ACLs restrict clients. */

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /** What one client may do. Changed ACLs apply to the next question, also on open connections. Safe for any thread. */
 public final class ClientAccess {
     /** For the brokers of the cluster, and for requests of a broker to itself. */
-    public static final ClientAccess UNRESTRICTED = new ClientAccess(new Authorizer(), KafkaPrincipal.ANONYMOUS, "");
+    public static final ClientAccess UNRESTRICTED =
+            new ClientAccess(Authorizer.notEnforced(), KafkaPrincipal.ANONYMOUS, "");
 
     private final Authorizer authorizer;
     private final KafkaPrincipal principal;

@@ -45,7 +45,17 @@ class AuthorizerTest {
     }
 
     @Test
+    void deniesUntilItHasTheAcls() {
+        assertThat(decide(ANN, AclOperation.READ, "t").allowed()).isFalse();
+        authorizer.configure(new Settings(Set.of(), true, false));
+        assertThat(decide(ANN, AclOperation.READ, "t").allowed()).isFalse();
+        authorizer.update(List.of(), true);
+        assertThat(decide(ANN, AclOperation.READ, "t").allowed()).isTrue();
+    }
+
+    @Test
     void allowsEverythingUntilTheClusterHasAnAclOrASuperUser() {
+        authorizer.update(List.of(), false);
         assertThat(decide(ANN, AclOperation.DELETE, "t").reason()).isEqualTo(Reason.NOT_ENFORCED);
         authorizer.configure(new Settings(Set.of(BOB), false, false));
         assertThat(decide(ANN, AclOperation.DELETE, "t").allowed()).isFalse();

@@ -42,6 +42,7 @@ class ClientAccessTest {
 
     @Test
     void reportsReadsAndWritesOfUnrestrictedClientsOnlyIfAsked() {
+        authorizer.update(List.of(), false);
         assertThat(ann.mayReadUnnoticed()).isFalse();
         assertThat(ann.permits(AclOperation.WRITE, ResourceType.TOPIC, "orders"))
                 .isTrue();

@@ -4,6 +4,7 @@ import io.millrace.formats.registry.HttpRegistryTransport;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,9 +35,11 @@ public final class ConsoleRegistrySettings {
             return Optional.empty();
         }
         if (url.contains("@")) {
-            throw new InvalidConfigurationException(BrokerConfigs.CONSOLE_REGISTRY_URL
-                    + " must not contain a login, because DescribeConfigs shows it. Put the login into "
-                    + PREFIX + HttpRegistryTransport.USER_INFO);
+            throw new InvalidSettingsException(
+                    BrokerConfigs.CONSOLE_REGISTRY_URL
+                            + " must not contain a login, because DescribeConfigs shows it. Put the login into "
+                            + PREFIX + HttpRegistryTransport.USER_INFO,
+                    BrokerConfigs.CONSOLE_REGISTRY_URL);
         }
         Map<String, String> settings = new HashMap<>();
         BrokerConfigs.catalogue().keys().stream()

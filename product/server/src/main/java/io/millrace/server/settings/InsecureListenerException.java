@@ -1,15 +1,15 @@
 package io.millrace.server.settings;
 
-import org.apache.kafka.common.errors.InvalidConfigurationException;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 
 /** Rejects a valid listener that other machines could use without TLS and authentication. */
-public final class InsecureListenerException extends InvalidConfigurationException {
+public final class InsecureListenerException extends InvalidSettingsException {
     private static final long serialVersionUID = 1;
 
     private final String reason;
 
     public InsecureListenerException(String key, String listener, String reason) {
-        super("Invalid value " + listener + " for configuration " + key + ": " + reason);
+        super("Invalid value " + listener + " for configuration " + key + ": " + reason, key);
         this.reason = reason;
     }
 

@@ -15,6 +15,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.config.CordonedLogDirs;
 import io.millrace.metadata.config.PinnedReplicas;
+import io.millrace.protocol.released.ReleasedClientIds;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -57,7 +58,10 @@ public record AlterPartitionReassignmentsHandler(MetadataLog metadata)
         return CommandResults.latestImage(metadata)
                 .thenCompose(image -> reassign(
                         image,
-                        new AlterReassignments(targets, allowFactorChange, PinnedReplicas.arePinnedBy(image, clientId)),
+                        new AlterReassignments(
+                                targets,
+                                allowFactorChange,
+                                PinnedReplicas.areKept(image) && !ReleasedClientIds.isPlannedMove(clientId)),
                         request.timeoutMs()))
                 .thenApply(result -> response(request, result).setAllowReplicationFactorChange(allowFactorChange));
     }

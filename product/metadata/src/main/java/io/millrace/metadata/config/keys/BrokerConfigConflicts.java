@@ -1,5 +1,6 @@
 package io.millrace.metadata.config.keys;
 
+import io.millrace.metadata.config.keys.InvalidSettingsException.Problem;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,16 +15,15 @@ public final class BrokerConfigConflicts {
 
     private BrokerConfigConflicts() {}
 
-    /** One line for each conflict, with the keys and their values. */
-    public static List<String> find(ConfigValues values) {
-        List<String> found = new ArrayList<>();
-        queuedBytes(values).ifPresent(found::add);
-        atMost(values, BrokerConfigs.GROUP_MIN_SESSION_TIMEOUT_MS, BrokerConfigs.GROUP_MAX_SESSION_TIMEOUT_MS)
-                .ifPresent(found::add);
+    /** One problem for each conflict. Its message has the keys and their values. */
+    public static List<Problem> find(ConfigValues values) {
+        List<Problem> found = new ArrayList<>();
+        queuedBytes(values, found);
+        atMost(values, BrokerConfigs.GROUP_MIN_SESSION_TIMEOUT_MS, BrokerConfigs.GROUP_MAX_SESSION_TIMEOUT_MS, found);
         connections(
                         values.longValue(BrokerConfigs.MAX_CONNECTIONS_PER_IP),
                         values.string(BrokerConfigs.MAX_CONNECTIONS_PER_IP_OVERRIDES))
-                .ifPresent(found::add);
+                .ifPresent(conflict -> found.add(Problem.of(conflict, BrokerConfigs.MAX_CONNECTIONS_PER_IP)));
         consumerGroups(values, found);
         return found;
     }
@@ -41,40 +41,44 @@ public final class BrokerConfigConflicts {
                 : Optional.empty();
     }
 
-    private static Optional<String> queuedBytes(ConfigValues values) {
-        long queued = values.longValue(BrokerConfigs.QUEUED_MAX_REQUEST_BYTES);
-        long request = values.longValue(BrokerConfigs.SOCKET_REQUEST_MAX_BYTES);
-        return queued > 0 && queued < request
-                ? Optional.of(BrokerConfigs.QUEUED_MAX_REQUEST_BYTES + "=" + queued + " must be -1 or at least "
-                        + BrokerConfigs.SOCKET_REQUEST_MAX_BYTES + "=" + request)
-                : Optional.empty();
-    }
-
-    private static void consumerGroups(ConfigValues values, List<String> found) {
+    private static void consumerGroups(ConfigValues values, List<Problem> found) {
         for (String key : BOUNDED) {
-            atMost(values, BrokerConsumerGroupKeys.MIN_PREFIX + key, BrokerConsumerGroupKeys.PREFIX + key)
-                    .ifPresent(found::add);
-            atMost(values, BrokerConsumerGroupKeys.PREFIX + key, BrokerConsumerGroupKeys.MAX_PREFIX + key)
-                    .ifPresent(found::add);
+            atMost(values, BrokerConsumerGroupKeys.MIN_PREFIX + key, BrokerConsumerGroupKeys.PREFIX + key, found);
+            atMost(values, BrokerConsumerGroupKeys.PREFIX + key, BrokerConsumerGroupKeys.MAX_PREFIX + key, found);
         }
         int sessionMs = values.intValue(BrokerConsumerGroupKeys.SESSION_TIMEOUT_MS);
         int heartbeatMs = values.intValue(BrokerConsumerGroupKeys.HEARTBEAT_INTERVAL_MS);
         if (heartbeatMs >= sessionMs) {
-            found.add(BrokerConsumerGroupKeys.HEARTBEAT_INTERVAL_MS + "=" + heartbeatMs + " must be less than "
-                    + BrokerConsumerGroupKeys.SESSION_TIMEOUT_MS + "=" + sessionMs);
+            found.add(Problem.of(
+                    BrokerConsumerGroupKeys.HEARTBEAT_INTERVAL_MS + "=" + heartbeatMs + " must be less than "
+                            + BrokerConsumerGroupKeys.SESSION_TIMEOUT_MS + "=" + sessionMs,
+                    BrokerConsumerGroupKeys.HEARTBEAT_INTERVAL_MS,
+                    BrokerConsumerGroupKeys.SESSION_TIMEOUT_MS));
         }
         List<String> assignors = values.list(BrokerConsumerGroupKeys.ASSIGNORS);
         if (!KNOWN_ASSIGNORS.containsAll(assignors)) {
-            found.add(BrokerConsumerGroupKeys.ASSIGNORS + "=" + String.join(",", assignors)
-                    + " names an unknown assignor: the valid ones are " + String.join(" and ", KNOWN_ASSIGNORS));
+            found.add(Problem.of(
+                    BrokerConsumerGroupKeys.ASSIGNORS + "=" + String.join(",", assignors)
+                            + " names an unknown assignor: the valid ones are " + String.join(" and ", KNOWN_ASSIGNORS),
+                    BrokerConsumerGroupKeys.ASSIGNORS));
         }
     }
 
-    private static Optional<String> atMost(ConfigValues values, String smaller, String larger) {
+    private static void queuedBytes(ConfigValues values, List<Problem> found) {
+        String key = BrokerConfigs.QUEUED_MAX_REQUEST_BYTES;
+        String other = BrokerConfigs.SOCKET_REQUEST_MAX_BYTES;
+        long queued = values.longValue(key);
+        long request = values.longValue(other);
+        if (queued > 0 && queued < request) {
+            found.add(Problem.of(key + "=" + queued + " must be -1 or at least " + other + "=" + request, key, other));
+        }
+    }
+
+    private static void atMost(ConfigValues values, String smaller, String larger, List<Problem> found) {
         long value = values.longValue(smaller);
         long limit = values.longValue(larger);
-        return value > limit
-                ? Optional.of(smaller + "=" + value + " must be at most " + larger + "=" + limit)
-                : Optional.empty();
+        if (value > limit) {
+            found.add(Problem.of(smaller + "=" + value + " must be at most " + larger + "=" + limit, smaller, larger));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.monitoring.metrics.export;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HexFormat;
@@ -48,11 +49,11 @@ public record OtlpSettings(URI endpoint, long intervalMs, Map<String, Password> 
                     || uri.getHost() == null
                     || uri.getUserInfo() != null
                     || uri.getPort() > PORT_MAX) {
-                throw new InvalidConfigurationException(problem);
+                throw new InvalidSettingsException(problem, BrokerConfigs.METRICS_OTLP_ENDPOINT);
             }
             return uri.getPath().length() <= 1 ? uri.resolve("/v1/metrics") : uri;
         } catch (URISyntaxException e) {
-            throw new InvalidConfigurationException(problem, e);
+            throw new InvalidSettingsException(problem, BrokerConfigs.METRICS_OTLP_ENDPOINT);
         }
     }
 
@@ -63,8 +64,10 @@ public record OtlpSettings(URI endpoint, long intervalMs, Map<String, Password> 
                 .filter(header -> !header.isEmpty())
                 .forEach(header -> {
                     if (!header.matches("[\\w-]+=\\p{Print}+")) {
-                        throw new InvalidConfigurationException(BrokerConfigs.METRICS_OTLP_HEADERS
-                                + " must be NAME=VALUE, or several separated by commas");
+                        throw new InvalidSettingsException(
+                                BrokerConfigs.METRICS_OTLP_HEADERS
+                                        + " must be NAME=VALUE, or several separated by commas",
+                                BrokerConfigs.METRICS_OTLP_HEADERS);
                     }
                     String[] parts = header.split("=", 2);
                     headers.put(parts[0], new Password(percentDecoded(parts[0], parts[1])));
@@ -78,8 +81,10 @@ public record OtlpSettings(URI endpoint, long intervalMs, Map<String, Password> 
                 .replaceAll(escape ->
                         Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
         if (!decoded.matches("\\p{Print}+")) {
-            throw new InvalidConfigurationException(BrokerConfigs.METRICS_OTLP_HEADERS + ": the value of " + name
-                    + " must be printable ASCII after percent-decoding. Write a percent sign as %25");
+            throw new InvalidSettingsException(
+                    BrokerConfigs.METRICS_OTLP_HEADERS + ": the value of " + name
+                            + " must be printable ASCII after percent-decoding. Write a percent sign as %25",
+                    BrokerConfigs.METRICS_OTLP_HEADERS);
         }
         return decoded;
     }

@@ -12,22 +12,24 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes one produce request. It accepts the same frames as Kafka's generated code, and trusts no length field. */
-final class ProduceReader {
+/** Decodes the header of one request, and the body if it is Produce. It accepts the same frames as Kafka's generated code, and trusts no length field. */
+final class RequestReader {
     private final ByteBuffer frame;
+    private final ApiKeys key;
     private final short version;
     private final boolean flexible;
     private int elements;
 
     /** @param frame positioned behind the API key and the version */
-    ProduceReader(ByteBuffer frame, short version) {
+    RequestReader(ByteBuffer frame, ApiKeys key, short version) {
         this.frame = frame;
+        this.key = key;
         this.version = version;
-        this.flexible = version >= ProduceBatches.FIRST_FLEXIBLE_VERSION;
+        this.flexible = key.requestHeaderVersion(version) >= 2;
     }
 
     /** @throws RuntimeException if the request is malformed */
-    ApiRequest read() {
+    RequestHeader header(short responseVersion) {
         int correlationId = frame.getInt();
         String clientId = Objects.requireNonNullElse(string(frame.getShort()), "");
         String user = null;
@@ -40,11 +42,10 @@ final class ProduceReader {
                 skip(bytes);
             }
         }
-        return new ApiRequest(
-                new RequestHeader(ApiKeys.PRODUCE, version, version, correlationId, clientId, user), body());
+        return new RequestHeader(key, version, responseVersion, correlationId, clientId, user);
     }
 
-    private ProduceBatches body() {
+    ProduceBatches produceBody() {
         String transactionalId = string(stringLength());
         short acks = frame.getShort();
         int timeoutMs = frame.getInt();

@@ -65,19 +65,14 @@ public enum OsError {
                 .orElse(OTHER);
     }
 
-    /** An operation that opens files. */
-    public interface Opening<T> {
-        T run() throws IOException;
-    }
-
     /**
      * Opens files, and retries while the process has too many open files. Blocks meanwhile. The operation must be
      * repeatable.
      */
-    public static <T> T whenFilesCanBeOpened(Opening<T> opening) throws IOException {
+    public static <T> T whenFilesCanBeOpened(IoSupplier<T> opening) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return opening.run();
+                return opening.get();
             } catch (IOException e) {
                 if (of(e) != TOO_MANY_FILES) {
                     throw e;

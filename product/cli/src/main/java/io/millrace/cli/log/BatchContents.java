@@ -3,6 +3,7 @@ package io.millrace.cli.log;
 import io.millrace.cli.output.JsonText;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.inspect.LogItem;
+import io.millrace.system.IoConsumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -46,14 +47,8 @@ final class BatchContents {
         return id < COMPRESSION_TYPES.size() ? COMPRESSION_TYPES.get(id) : "unknown " + id;
     }
 
-    /** Writes a record. */
-    @FunctionalInterface
-    interface RecordAction {
-        void accept(Record record) throws IOException;
-    }
-
     /** Passes on each record; none if only the header of the batch was read. */
-    static void forEachRecord(LogItem.Batch batch, RecordAction action) throws IOException {
+    static void forEachRecord(LogItem.Batch batch, IoConsumer<Record> action) throws IOException {
         ByteBuffer whole = batch.bytes();
         if (whole == null) {
             return;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.JsonSerializer;
 import com.fasterxml.jackson.databind.SerializerProvider;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import io.millrace.system.IoConsumer;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringWriter;
@@ -48,17 +49,11 @@ public final class JsonText {
     }
 
     /** For output that is too large to hold in memory. */
-    public static void write(Writer out, Content content) {
+    public static void write(Writer out, IoConsumer<JsonGenerator> content) {
         try (JsonGenerator json = MAPPER.createGenerator(out)) {
-            content.write(json);
+            content.accept(json);
         } catch (IOException e) {
             throw new UncheckedIOException("writing JSON", e);
         }
-    }
-
-    /** Writes a JSON value. */
-    @FunctionalInterface
-    public interface Content {
-        void write(JsonGenerator json) throws IOException;
     }
 }

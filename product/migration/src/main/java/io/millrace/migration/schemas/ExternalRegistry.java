@@ -7,6 +7,7 @@ import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +20,6 @@ final class ExternalRegistry {
 
     private final RegistryClient client;
     private final String url;
-
-    private interface Call<T> {
-        T run() throws IOException;
-    }
 
     /** @param url without a login */
     ExternalRegistry(RegistryTransport transport, String url) {
@@ -82,10 +79,10 @@ final class ExternalRegistry {
         });
     }
 
-    private <T> Optional<T> find(Call<T> request) {
+    private <T> Optional<T> find(IoSupplier<T> request) {
         return call(() -> {
             try {
-                return Optional.of(request.run());
+                return Optional.of(request.get());
             } catch (RegistryErrorException e) {
                 if (e.status() != 404 || e.errorCode() == e.status()) { // a plain 404 comes from a proxy
                     throw e;
@@ -95,10 +92,10 @@ final class ExternalRegistry {
         });
     }
 
-    private <T> T call(Call<T> request) {
+    private <T> T call(IoSupplier<T> request) {
         return RequestRetries.call(() -> {
             try {
-                return request.run();
+                return request.get();
             } catch (IOException e) {
                 throw failure(e);
             }

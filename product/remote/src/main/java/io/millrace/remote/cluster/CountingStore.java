@@ -2,6 +2,7 @@ package io.millrace.remote.cluster;
 
 import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.IoSupplier;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,10 +26,6 @@ public final class CountingStore implements ObjectStore {
      */
     public record Requests(String kind, long count, long errors) {}
 
-    private interface Call<T> {
-        T run() throws IOException;
-    }
-
     private final ObjectStore store;
     private final Kind puts = new Kind("put");
     private final Kind gets = new Kind("get");
@@ -46,14 +43,14 @@ public final class CountingStore implements ObjectStore {
                 .toList();
     }
 
-    private static <T> T counted(Kind kind, Call<T> call) throws IOException {
+    private static <T> T counted(Kind kind, IoSupplier<T> call) throws IOException {
         kind.count().increment();
         return watched(kind, call);
     }
 
-    private static <T> T watched(Kind kind, Call<T> call) throws IOException {
+    private static <T> T watched(Kind kind, IoSupplier<T> call) throws IOException {
         try {
-            return call.run();
+            return call.get();
         } catch (IOException e) {
             kind.errors().add(e instanceof MissingObjectException ? 0 : 1);
             throw e;

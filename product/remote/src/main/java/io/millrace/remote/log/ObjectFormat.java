@@ -2,6 +2,8 @@ package io.millrace.remote.log;
 
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.system.Crc32c;
+import io.millrace.system.IoConsumer;
+import io.millrace.system.IoFunction;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
@@ -32,22 +34,10 @@ public record ObjectFormat(int magic, short version) {
     /** Bounds the memory for an object that has been replaced by something else. */
     private static final int MAX_BYTES = 256 << 20;
 
-    /** Writes fields. */
-    @FunctionalInterface
-    public interface Encoder {
-        void write(DataOutputStream out) throws IOException;
-    }
-
-    /** Reads fields. */
-    @FunctionalInterface
-    public interface Decoder<T> {
-        T read(DataInputStream in) throws IOException;
-    }
-
-    public void write(ObjectStore store, String key, Encoder contents) throws IOException {
+    public void write(ObjectStore store, String key, IoConsumer<DataOutputStream> contents) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         bytes.write(new byte[CONTENTS]);
-        contents.write(new DataOutputStream(bytes));
+        contents.accept(new DataOutputStream(bytes));
         byte[] object = bytes.toByteArray();
         if (object.length > MAX_BYTES) {
             throw new IOException("The object " + key + " has " + object.length + " bytes. The limit is " + MAX_BYTES);
@@ -57,12 +47,13 @@ public record ObjectFormat(int magic, short version) {
     }
 
     /** @throws DamagedObjectException if the object is damaged or of another kind */
-    public <T> T read(ObjectStore store, String key, Decoder<T> contents) throws IOException {
+    public <T> T read(ObjectStore store, String key, IoFunction<DataInputStream, T> contents) throws IOException {
         return readSince(version, store, key, _ -> contents);
     }
 
     /** As {@link #read}, also for older versions, each with its decoder. */
-    public <T> T readSince(short oldest, ObjectStore store, String key, IntFunction<Decoder<T>> byVersion)
+    public <T> T readSince(
+            short oldest, ObjectStore store, String key, IntFunction<IoFunction<DataInputStream, T>> byVersion)
             throws IOException {
         byte[] object;
         try (InputStream in = store.get(key, 0, MAX_BYTES)) {
@@ -82,17 +73,17 @@ public record ObjectFormat(int magic, short version) {
         try {
             return byVersion
                     .apply(header.getShort(VERSION))
-                    .read(new DataInputStream(new ByteArrayInputStream(object, CONTENTS, object.length - CONTENTS)));
+                    .apply(new DataInputStream(new ByteArrayInputStream(object, CONTENTS, object.length - CONTENTS)));
         } catch (EOFException e) {
             throw new DamagedObjectException(key, "it ends within a field");
         }
     }
 
     /** Reads a count of four bytes, and that many elements. */
-    public static <T> List<T> list(DataInputStream in, Decoder<T> element) throws IOException {
+    public static <T> List<T> list(DataInputStream in, IoFunction<DataInputStream, T> element) throws IOException {
         List<T> elements = new ArrayList<>();
         for (int left = in.readInt(); left > 0; left--) {
-            elements.add(element.read(in));
+            elements.add(element.apply(in));
         }
         return List.copyOf(elements);
     }

@@ -3,6 +3,7 @@ package io.millrace.remote.log;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -256,16 +257,12 @@ public final class RemoteLogCheck {
                 Math.max(first.startOffset(), log.startOffset()), next.endOffset(), first.key(), first.cause()));
     }
 
-    private interface Read<T> {
-        T run() throws IOException;
-    }
-
     /** The first copy may have been damaged on its way. */
-    private static <T> T readTwice(Read<T> read) throws IOException {
+    private static <T> T readTwice(IoSupplier<T> read) throws IOException {
         try {
-            return read.run();
+            return read.get();
         } catch (DamagedObjectException first) {
-            return read.run();
+            return read.get();
         }
     }
 }

@@ -8,6 +8,7 @@ import io.millrace.remote.log.RemoteLogReader;
 import io.millrace.remote.log.RemoteSegment;
 import io.millrace.remote.log.SegmentIndex;
 import io.millrace.remote.store.MissingObjectException;
+import io.millrace.system.IoFunction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -39,10 +40,6 @@ final class BlockCatalogue {
     private final Set<IndexKey> loading = ConcurrentHashMap.newKeySet();
 
     private record IndexKey(RemoteLogId log, RemoteSegment segment) {}
-
-    private interface Lookup<T> {
-        T in(RemoteLogReader reader) throws IOException;
-    }
 
     /**
      * The largest timestamps from an offset on.
@@ -195,7 +192,7 @@ final class BlockCatalogue {
         });
     }
 
-    private <T> CompletableFuture<T> lookUp(RemoteLogId id, Lookup<T> lookup) {
+    private <T> CompletableFuture<T> lookUp(RemoteLogId id, IoFunction<RemoteLogReader, T> lookup) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -208,11 +205,11 @@ final class BlockCatalogue {
     }
 
     /** A manifest may be deleted as soon as a newer one is committed. */
-    private <T> T inCurrentLog(RemoteLogId id, Lookup<T> lookup) throws IOException {
+    private <T> T inCurrentLog(RemoteLogId id, IoFunction<RemoteLogReader, T> lookup) throws IOException {
         while (true) {
             RemoteLog log = pointer(id);
             try {
-                return lookup.in(new RemoteLogReader(log, this::page));
+                return lookup.apply(new RemoteLogReader(log, this::page));
             } catch (MissingObjectException e) {
                 if (log.equals(pointer(id))) {
                     throw e;

@@ -3,6 +3,7 @@ package io.millrace.remote.read;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.store.MissingObjectException;
+import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
@@ -40,19 +41,14 @@ final class StoreRequests {
     private ReadStatus.@Nullable Failure lastFailure;
     private boolean closed;
 
-    /** A read from the store. */
-    interface Request<T> {
-        T run() throws IOException;
-    }
-
     StoreRequests(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
-    <T> T run(Request<T> request) throws IOException {
+    <T> T run(IoSupplier<T> request) throws IOException {
         for (int attempt = 1; ; attempt++) {
             try {
-                return request.run();
+                return request.get();
             } catch (IOException e) {
                 if (attempt >= (e instanceof DamagedObjectException ? ATTEMPTS_IF_DAMAGED : ATTEMPTS_IF_FAILED)) {
                     throw e;

@@ -8,6 +8,8 @@ import io.millrace.remote.log.RemoteLogCheck.Depth;
 import io.millrace.remote.upload.CopyQuota;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.system.BlockingPool;
+import io.millrace.system.IoConsumer;
+import io.millrace.system.IoRunnable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -134,15 +136,7 @@ public final class ObjectChecks implements EvictionGuard, MetadataLog.ImageListe
         }
     }
 
-    private interface Pass {
-        void run() throws IOException;
-    }
-
-    private interface ReplicaCheck {
-        void run(ReplicaObjects replica) throws IOException;
-    }
-
-    private void run(Pass pass, AtomicBoolean running) {
+    private void run(IoRunnable pass, AtomicBoolean running) {
         try {
             pass.run();
         } catch (IOException e) {
@@ -188,14 +182,14 @@ public final class ObjectChecks implements EvictionGuard, MetadataLog.ImageListe
     }
 
     /** Ends after several failures in a row. The order is random, so that they do not hide the same partitions each time. */
-    private void checkReplicas(ReplicaCheck check) throws IOException {
+    private void checkReplicas(IoConsumer<ReplicaObjects> check) throws IOException {
         List<ReplicaObjects> all = replicas(_ -> true);
         Collections.shuffle(all);
         int failuresInRow = 0;
         for (int i = 0; i < all.size() && !closed; i++) {
             ReplicaObjects replica = all.get(i);
             try {
-                check.run(replica);
+                check.accept(replica);
                 failuresInRow = 0;
             } catch (IOException | KafkaException e) {
                 if (++failuresInRow == Math.min(FAILURES_MAX, all.size())) {

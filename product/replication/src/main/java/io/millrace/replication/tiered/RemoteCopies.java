@@ -17,6 +17,7 @@ import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogSnapshot;
 import io.millrace.storage.LogSnapshot.EpochStart;
+import io.millrace.system.IoFunction;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -34,17 +35,13 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param blocking runs the requests to the store
  */
 public record RemoteCopies(ObjectStore store, Executor blocking, Supplier<ClusterImage> image) {
-    /** Work with the store. */
-    private interface Read<T> {
-        T from(RemoteLog log) throws IOException;
-    }
 
-    private <T> CompletableFuture<T> read(TopicIdPartition id, Read<T> read) {
+    private <T> CompletableFuture<T> read(TopicIdPartition id, IoFunction<RemoteLog, T> read) {
         try {
             return CompletableFuture.supplyAsync(
                     () -> {
                         try {
-                            return read.from(image.get()
+                            return read.apply(image.get()
                                     .remote()
                                     .log(id.topicId(), id.partition())
                                     .orElse(RemoteLog.NONE));

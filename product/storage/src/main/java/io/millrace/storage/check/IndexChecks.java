@@ -3,6 +3,7 @@ package io.millrace.storage.check;
 import io.millrace.storage.disk.BlockReader;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.EntryCursor;
+import io.millrace.system.IoFunction;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -24,18 +25,15 @@ public final class IndexChecks implements AutoCloseable {
     private boolean lookupsWrong;
     private boolean transactionsWrong;
 
-    /** Opens a file of the segment. */
-    public interface Opener {
-        BlockReader open(Path file) throws IOException;
-    }
-
     /**
      * Opens the indexes.
      *
      * @param finished whether the segment and its indexes are written completely
      * @param open the open transactions at the start of the segment. Afterwards it has those at the end
      */
-    public IndexChecks(Opener opener, SegmentFiles files, boolean finished, OpenTransactions open) throws IOException {
+    public IndexChecks(
+            IoFunction<Path, BlockReader> opener, SegmentFiles files, boolean finished, OpenTransactions open)
+            throws IOException {
         this.files = files;
         this.finished = finished;
         open.startSegment(files.baseOffset());
@@ -52,9 +50,9 @@ public final class IndexChecks implements AutoCloseable {
         }
     }
 
-    private EntryCursor entries(Opener opener, Path file, int entrySize) throws IOException {
+    private EntryCursor entries(IoFunction<Path, BlockReader> opener, Path file, int entrySize) throws IOException {
         try {
-            opened.add(opener.open(file));
+            opened.add(opener.apply(file));
             return EntryCursor.of(opened.getLast(), entrySize);
         } catch (NoSuchFileException e) {
             return EntryCursor.of(null, entrySize);

@@ -1,6 +1,7 @@
 package io.millrace.storage.compact;
 
 import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
@@ -18,15 +19,10 @@ final class UnreadableLogException extends IOException {
         this.failure = failure;
     }
 
-    /** A read of a log, which writes nothing. */
-    interface Read<T> {
-        T run() throws IOException;
-    }
-
     /** Runs a read, so that its failure is not taken for that of a write. */
-    static <T> T reading(long fromOffset, Read<T> read) throws UnreadableLogException {
+    static <T> T reading(long fromOffset, IoSupplier<T> read) throws UnreadableLogException {
         try {
-            return read.run();
+            return read.get();
         } catch (IOException | CorruptRecordException e) {
             throw new UnreadableLogException(fromOffset, e);
         }

@@ -10,7 +10,9 @@ import io.millrace.storage.disk.BlockReader;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
+import io.millrace.system.IoFunction;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,7 @@ final class SegmentScan implements AutoCloseable {
      * @param open the open transactions before the segment, if its indexes are to be checked
      */
     SegmentScan(
-            IndexChecks.Opener opener,
+            IoFunction<Path, BlockReader> opener,
             Segment segment,
             SegmentBounds bounds,
             long fromOffset,
@@ -43,7 +45,7 @@ final class SegmentScan implements AutoCloseable {
             throws IOException {
         this.segment = segment;
         this.bounds = bounds;
-        this.file = opener.open(segment.log().path());
+        this.file = opener.apply(segment.log().path());
         try {
             BatchCursor before = intactBatchBefore(fromOffset);
             IndexChecks checks = open == null || before != null || !segment.hasFinalNames()

@@ -1,5 +1,6 @@
 package io.millrace.storage.disk;
 
+import io.millrace.system.IoFunction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -76,16 +77,11 @@ public final class SharedFile {
         return open;
     }
 
-    /** An operation on an open file. */
-    public interface Use<T> {
-        T on(FileChannel channel) throws IOException;
-    }
-
     /** Runs an operation and keeps the file open for it. */
-    public <T> T using(Use<T> use) throws IOException {
+    public <T> T using(IoFunction<FileChannel, T> use) throws IOException {
         FileChannel open = acquire();
         try {
-            return use.on(open);
+            return use.apply(open);
         } finally {
             release();
         }

@@ -29,6 +29,7 @@ import io.millrace.storage.recovery.RecoveredLog;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentWriter;
 import io.millrace.storage.verification.Verifications;
+import io.millrace.system.IoConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -158,14 +159,9 @@ public final class SegmentedLog {
         return query.done();
     }
 
-    /** A use of the log's writer without a result. */
-    public interface WriterAction {
-        void run(LogWriter log) throws IOException;
-    }
-
-    public CompletableFuture<?> runWithWriter(WriterAction action) {
+    public CompletableFuture<?> runWithWriter(IoConsumer<LogWriter> action) {
         return withWriter(log -> {
-            action.run(log);
+            action.accept(log);
             return log;
         });
     }

@@ -15,6 +15,7 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.ProducerLoader;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
+import io.millrace.system.IoFunction;
 import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -38,19 +39,15 @@ public final class SegmentExport {
         this.state = state;
     }
 
-    /** A read of a list of segments. It is repeated if a segment is deleted meanwhile. */
-    private interface Read<T> {
-        T from(SegmentList segments) throws IOException;
-    }
-
-    private <T> T run(long offset, Read<T> read) {
+    /** Repeats the read if a segment is deleted meanwhile. */
+    private <T> T run(long offset, IoFunction<SegmentList, T> read) {
         if (!volume.isOnline()) {
             throw volume.offline();
         }
         while (true) {
             SegmentList seen = state.segments();
             try {
-                return read.from(seen);
+                return read.apply(seen);
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
                     throw LogReader.cannotRead(state, e);

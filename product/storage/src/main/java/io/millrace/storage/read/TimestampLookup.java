@@ -10,6 +10,7 @@ import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.Segment.FoundBatch;
 import io.millrace.storage.segment.SegmentDamage;
+import io.millrace.system.IoFunction;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.Optional;
@@ -26,11 +27,6 @@ public final class TimestampLookup {
         this.state = state;
     }
 
-    /** A search in a list of segments. It is repeated if a segment is deleted meanwhile. */
-    private interface Search {
-        Optional<TimestampedOffset> in(SegmentList segments) throws IOException;
-    }
-
     public Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset) {
         return run(segments -> firstAtOrAfter(segments, timestampMs, limitOffset));
     }
@@ -39,14 +35,15 @@ public final class TimestampLookup {
         return run(segments -> maxTimestamp(segments, limitOffset));
     }
 
-    private Optional<TimestampedOffset> run(Search search) {
+    /** Repeats the search if a segment is deleted meanwhile. */
+    private Optional<TimestampedOffset> run(IoFunction<SegmentList, Optional<TimestampedOffset>> search) {
         if (!volume.isOnline()) {
             throw volume.offline();
         }
         while (true) {
             SegmentList seen = state.segments();
             try {
-                return search.in(seen);
+                return search.apply(seen);
             } catch (NoSuchFileException e) {
                 if (seen.equals(state.segments())) {
                     throw LogReader.cannotRead(state, e);
@@ -57,17 +54,13 @@ public final class TimestampLookup {
         }
     }
 
-    /** A search in one segment. */
-    private interface SegmentSearch {
-        Optional<TimestampedOffset> in(Segment segment) throws IOException;
-    }
-
     /** Searches a segment, and has it checked if that fails. */
-    private Optional<TimestampedOffset> search(SegmentList segments, int index, SegmentSearch search)
+    private Optional<TimestampedOffset> search(
+            SegmentList segments, int index, IoFunction<Segment, Optional<TimestampedOffset>> search)
             throws IOException {
         Segment segment = segments.get(index);
         try {
-            return search.in(segment);
+            return search.apply(segment);
         } catch (IOException | CorruptRecordException e) {
             long endOffset = segments.endOf(index, state.end().offset());
             volume.failedToRead(state.partition(), segment.baseOffset(), endOffset - 1, e);

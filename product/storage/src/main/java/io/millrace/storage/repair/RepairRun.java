@@ -12,6 +12,8 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.recovery.SegmentSwap;
 import io.millrace.storage.segment.Segment;
+import io.millrace.system.IoRunnable;
+import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -354,19 +356,9 @@ final class RepairRun {
         return done;
     }
 
-    /** Work with the files of a log. */
-    interface FileWork<T> {
-        T call() throws IOException;
-    }
-
-    /** As {@link FileWork}, without a result. */
-    interface FileAction {
-        void run() throws IOException;
-    }
-
-    private static <T> T call(SegmentedLog log, FileWork<T> work) {
+    private static <T> T call(SegmentedLog log, IoSupplier<T> work) {
         try {
-            return work.call();
+            return work.get();
         } catch (IOException e) {
             if (log.state().refusal() == null) {
                 log.volume().failedToRead(e);
@@ -376,7 +368,7 @@ final class RepairRun {
         }
     }
 
-    static void run(SegmentedLog log, FileAction action) {
+    static void run(SegmentedLog log, IoRunnable action) {
         var _ = call(log, () -> {
             action.run();
             return log;

@@ -9,6 +9,7 @@ import io.millrace.protocol.records.RecordStream;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.disk.FileRangeInput;
 import io.millrace.storage.disk.Reads;
+import io.millrace.system.IoFunction;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -166,33 +167,28 @@ public final class BatchCursor {
         return chunk.slice(at(), size);
     }
 
-    /** Reads from the records of one batch. */
-    public interface RecordReader<T> {
-        T read(RecordStream records) throws IOException;
-    }
-
     /**
      * Passes the records of the current batch to a reader, which must not reserve {@link RecordMemory}. A large batch is read from the file
      * piece by piece, unless it is compressed. May wait for memory.
      *
      * @throws org.apache.kafka.common.errors.RecordTooLargeException if the heap is too small for the compressed batch
      */
-    public <T> T readRecords(RecordReader<T> reader) throws IOException {
+    public <T> T readRecords(IoFunction<RecordStream, T> reader) throws IOException {
         if (size <= SCAN_BYTES) {
             ByteBuffer batch = batch();
             try (Lease _ = RecordMemory.SHARED.reserve(BatchMemory.toStream(batch));
                     RecordStream records = RecordStream.of(batch)) {
-                return reader.read(records);
+                return reader.apply(records);
             }
         }
         if (RecordBatchFormat.compressionId(chunk, at()) == CompressionType.NONE.id) {
             try (RecordStream records = RecordStream.ofUncompressed(chunk, at(), bytesBehindHeader())) {
-                return reader.read(records);
+                return reader.apply(records);
             }
         }
         try (LoadedBatch batch = LoadedBatch.load(size, this::copyOfBatch);
                 RecordStream records = RecordStream.of(batch.bytes())) {
-            return reader.read(records);
+            return reader.apply(records);
         }
     }
 

@@ -8,6 +8,7 @@ import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.disk.Writes;
+import io.millrace.system.IoConsumer;
 import io.millrace.system.OsError;
 import java.io.EOFException;
 import java.io.IOException;
@@ -314,18 +315,14 @@ public final class SegmentWriter {
         flushIfDirty(file -> disk.forceRange(file, from, bytes));
     }
 
-    private interface Flush {
-        void run(FileChannel file) throws IOException;
-    }
-
-    private void flushIfDirty(Flush flush) throws IOException {
+    private void flushIfDirty(IoConsumer<FileChannel> flush) throws IOException {
         forcing.lock();
         try {
             if (failure != null) {
                 throw new IOException("An earlier flush of " + segment.log().path() + " has failed", failure);
             }
             if (dirty && channel != null) {
-                flush.run(OsError.whenFilesCanBeOpened(this::openChannel));
+                flush.accept(OsError.whenFilesCanBeOpened(this::openChannel));
             }
         } catch (IOException e) {
             failure = failure == null ? e : failure;

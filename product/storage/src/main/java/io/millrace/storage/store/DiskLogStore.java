@@ -31,6 +31,7 @@ import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.repair.LogRepairer;
 import io.millrace.storage.retention.RetentionSweep;
 import io.millrace.storage.work.Workers;
+import io.millrace.system.IoConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -300,16 +301,11 @@ public final class DiskLogStore implements LogStore {
         openFiles.close();
     }
 
-    /** A step of {@link #close} for one log. */
-    private interface ClosingStep {
-        void run(SegmentedLog log) throws IOException;
-    }
-
-    private void forEachOnlineLog(ClosingStep step) {
+    private void forEachOnlineLog(IoConsumer<SegmentedLog> step) {
         for (SegmentedLog log : logs.all()) {
             try {
                 if (log.volume().isOnline()) {
-                    step.run(log);
+                    step.accept(log);
                 }
             } catch (IOException e) {
                 log.volume().failed(e);

@@ -1,6 +1,8 @@
 package io.millrace.metadata.ratis.listener;
 
 import io.millrace.metadata.local.DurableFiles;
+import io.millrace.system.IoFunction;
+import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -96,13 +98,11 @@ final class ListenerVotes {
         }
     }
 
-    /** Asks Ratis for its vote. */
-    interface Voter {
-        RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException;
-    }
-
     /** Answers a request. One at a time, so that the term before a vote is known. */
-    synchronized RequestVoteReplyProto vote(RaftServer.Division division, RequestVoteRequestProto request, Voter voter)
+    synchronized RequestVoteReplyProto vote(
+            RaftServer.Division division,
+            RequestVoteRequestProto request,
+            IoFunction<RequestVoteRequestProto, RequestVoteReplyProto> voter)
             throws IOException {
         String candidate = request.getServerRequest().getRequestorId().toStringUtf8();
         Vote vote = new Vote(request.getCandidateTerm(), candidate);
@@ -112,7 +112,7 @@ final class ListenerVotes {
                     .build();
         }
         if (!division.getInfo().isListener()) {
-            return voter.requestVote(request);
+            return voter.apply(request);
         }
         // in its present term, this peer may have voted as a voter
         boolean mayVote = request.getPreVote() || division.getInfo().getCurrentTerm() < vote.term();
@@ -125,22 +125,18 @@ final class ListenerVotes {
         return reply(division, request, granted);
     }
 
-    /** A request of a leader. */
-    interface LeaderCall {
-        MessageLite run() throws IOException;
-    }
-
     /**
      * Runs a request of a leader. No vote comes in between if this peer is a listener, or the request may make it one.
      *
      * @param hasConfiguration whether the request contains a configuration
      */
-    MessageLite follow(RaftServer.Division division, boolean hasConfiguration, LeaderCall call) throws IOException {
+    MessageLite follow(RaftServer.Division division, boolean hasConfiguration, IoSupplier<MessageLite> call)
+            throws IOException {
         if (!hasConfiguration && !division.getInfo().isListener()) {
-            return call.run();
+            return call.get();
         }
         synchronized (this) {
-            return call.run();
+            return call.get();
         }
     }
 

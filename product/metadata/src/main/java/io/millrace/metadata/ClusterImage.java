@@ -223,4 +223,10 @@ public record ClusterImage(
     public PMap<String, String> configs(ConfigResource resource) {
         return configs.getOrDefault(resource, HashTreePMap.empty());
     }
+
+    /** Whether a broker is registered, and its log directory for a partition is online. */
+    public boolean hasOnlineDir(int brokerId, PartitionImage partition) {
+        BrokerRegistration broker = brokers.get(brokerId);
+        return broker != null && broker.hasOnlineDir(partition.directory(brokerId));
+    }
 }

@@ -1,6 +1,7 @@
 package io.millrace.network;
 
 import io.millrace.metadata.ratis.peer.SignallingSocket;
+import io.millrace.system.BulkInputStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -156,16 +157,10 @@ final class ChannelSocket extends Socket implements SignallingSocket {
     }
 
     /** Owned by the reading thread. */
-    private final class Input extends InputStream {
+    private final class Input extends BulkInputStream {
         private byte[] current = END_OF_STREAM;
         private int position;
         private boolean ended;
-
-        @Override
-        public int read() throws IOException {
-            byte[] one = new byte[1];
-            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
-        }
 
         @Override
         public int read(byte[] into, int offset, int length) throws IOException {

@@ -2,6 +2,9 @@ package io.millrace.protocol;
 
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
+import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Header of a record batch in format v2 (magic 2), on the wire and on disk. Big-endian.
@@ -182,5 +185,24 @@ public final class RecordBatchFormat {
         buffer.putShort(at + ATTRIBUTES, (short) (attributes(buffer, at) | LOG_APPEND_TIME_MASK));
         buffer.putLong(at + MAX_TIMESTAMP, appendTimeMs);
         buffer.putInt(at + CRC, computeCrc(buffer, at));
+    }
+
+    /** Creates a batch without records that takes up offsets. Compaction leaves such batches, too, and consumers skip them. */
+    public static ByteBuffer emptyBatch(long baseOffset, long lastOffset, int leaderEpoch) {
+        ByteBuffer batch = ByteBuffer.allocate(HEADER_SIZE);
+        DefaultRecordBatch.writeEmptyHeader(
+                batch,
+                RecordBatch.MAGIC_VALUE_V2,
+                RecordBatch.NO_PRODUCER_ID,
+                RecordBatch.NO_PRODUCER_EPOCH,
+                RecordBatch.NO_SEQUENCE,
+                baseOffset,
+                lastOffset,
+                leaderEpoch,
+                TimestampType.CREATE_TIME,
+                RecordBatch.NO_TIMESTAMP,
+                false,
+                false);
+        return batch.flip();
     }
 }

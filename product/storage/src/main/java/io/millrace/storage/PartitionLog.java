@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import io.millrace.storage.verification.LogProducer;
 import io.millrace.storage.verification.Verifications;
 import java.util.List;
 import java.util.Optional;

@@ -95,12 +95,7 @@ public record ListenerView(ClusterImage image, String listener, OfflineReplicas 
         return partition.replicas().stream()
                 .filter(replica -> endpoint(replica).isEmpty()
                         || failed.contains(replica)
-                        || !isDirectoryOnline(replica, partition))
+                        || !image.hasOnlineDir(replica, partition))
                 .toList();
-    }
-
-    private boolean isDirectoryOnline(int brokerId, PartitionImage partition) {
-        BrokerRegistration broker = image.brokers().get(brokerId);
-        return broker != null && broker.hasOnlineDir(partition.directory(brokerId));
     }
 }

@@ -186,7 +186,7 @@ final class DeletedReplicas {
             PartitionChangeBuilder change =
                     new PartitionChangeBuilder(withLastLeader(partition, lastEpoch), settings, image.brokers());
             partition.inSync().stream()
-                    .filter(id -> !BrokerCommands.isActive(image, id) || !hasOnlineDir(image, id, partition))
+                    .filter(id -> !BrokerCommands.isActive(image, id) || !image.hasOnlineDir(id, partition))
                     .forEach(change::removeFromInSync);
             PartitionImage after = change.leaderRestarted().build();
             List<Integer> complete = complete(partition);
@@ -201,11 +201,6 @@ final class DeletedReplicas {
             restored.add(after);
         }
         return TreePVector.from(restored);
-    }
-
-    private static boolean hasOnlineDir(ClusterImage image, int brokerId, PartitionImage partition) {
-        BrokerRegistration broker = image.brokers().get(brokerId);
-        return broker != null && broker.hasOnlineDir(partition.directory(brokerId));
     }
 
     /** The last leader leads again if it can, because only it may have the last records of producers with acks=1. */

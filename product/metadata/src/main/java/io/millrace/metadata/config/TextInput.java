@@ -1,5 +1,6 @@
 package io.millrace.metadata.config;
 
+import io.millrace.system.BulkInputStream;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -87,7 +88,7 @@ public final class TextInput extends InputStream {
     }
 
     /** Converts text to UTF-8. Throws an {@link IOException} if it is malformed. */
-    private static final class Utf8Converter extends InputStream {
+    private static final class Utf8Converter extends BulkInputStream {
         private static final int BLOCK_CHARS = 8192;
 
         private final Reader reader;
@@ -96,11 +97,6 @@ public final class TextInput extends InputStream {
 
         Utf8Converter(InputStream in, Charset charset) {
             reader = new InputStreamReader(in, charset.newDecoder());
-        }
-
-        @Override
-        public int read() throws IOException {
-            return fill() ? converted.read() : -1;
         }
 
         @Override

@@ -59,11 +59,8 @@ final class ReplicaLayout {
     static boolean isCopying(ClusterImage image, PartitionImage partition) {
         return partition.hasLeader()
                 && partition.targetReplicas().stream()
-                        .anyMatch(id -> !partition.inSync().contains(id) && isAvailable(image, partition, id));
-    }
-
-    private static boolean isAvailable(ClusterImage image, PartitionImage partition, int brokerId) {
-        BrokerRegistration broker = image.brokers().get(brokerId);
-        return broker != null && broker.active() && broker.hasOnlineDir(partition.directory(brokerId));
+                        .anyMatch(id -> !partition.inSync().contains(id)
+                                && image.isActiveBroker(id)
+                                && image.hasOnlineDir(id, partition));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.metadata.local;
 
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
@@ -7,7 +8,6 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.local.CommandQueue.Pending;
 import io.millrace.metadata.local.LocalLogRecovery.Recovered;
-import io.millrace.system.ThreadEnd;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -128,7 +128,7 @@ public final class LocalMetadataLog implements MetadataLog {
         if (Thread.currentThread().equals(thread)) {
             return;
         }
-        ThreadEnd.await(thread);
+        Uninterruptibles.joinUninterruptibly(thread);
     }
 
     private void run() {

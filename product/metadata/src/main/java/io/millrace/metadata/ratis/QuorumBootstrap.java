@@ -9,9 +9,8 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.utils.Utils;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -62,15 +61,7 @@ final class QuorumBootstrap {
 
     /** Deletes the storage of the Raft group. */
     static void delete(Path metaDirectory) throws IOException {
-        Path storage = RatisProperties.storage(metaDirectory);
-        if (!Files.exists(storage)) {
-            return;
-        }
-        try (Stream<Path> all = Files.walk(storage)) {
-            for (Path file : all.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
+        Utils.delete(RatisProperties.storage(metaDirectory).toFile());
     }
 
     private static void format(Path group) throws IOException {

@@ -131,23 +131,8 @@ public final class RawBatches {
         return RecordBatchFormat.lastOffset(batch, 0) + 1;
     }
 
-    /** Creates a batch without records that takes up offsets. Compaction leaves such batches, too, and consumers skip them. */
     public static ByteBuffer empty(long baseOffset, long endOffset) {
-        ByteBuffer batch = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
-        DefaultRecordBatch.writeEmptyHeader(
-                batch,
-                RecordBatch.MAGIC_VALUE_V2,
-                RecordBatch.NO_PRODUCER_ID,
-                RecordBatch.NO_PRODUCER_EPOCH,
-                RecordBatch.NO_SEQUENCE,
-                baseOffset,
-                endOffset - 1,
-                RecordBatch.NO_PARTITION_LEADER_EPOCH,
-                TimestampType.CREATE_TIME,
-                RecordBatch.NO_TIMESTAMP,
-                false,
-                false);
-        return batch.flip();
+        return RecordBatchFormat.emptyBatch(baseOffset, endOffset - 1, RecordBatch.NO_PARTITION_LEADER_EPOCH);
     }
 
     public static ByteBuffer abortMarker(long offset, long producerId, short producerEpoch) {

@@ -4,12 +4,12 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
+import io.millrace.system.BulkInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.ByteBuffer;
 
 /** Reads the batches of a range of offsets from a local log, across its segments. Used by one thread. */
-final class LocalBatches extends InputStream {
+final class LocalBatches extends BulkInputStream {
     private static final int SLICE_BYTES = 1 << 20;
 
     private final PartitionLog log;
@@ -21,11 +21,6 @@ final class LocalBatches extends InputStream {
         this.log = log;
         this.offset = startOffset;
         this.endOffset = endOffset;
-    }
-
-    @Override
-    public int read() throws IOException {
-        return fill() ? Byte.toUnsignedInt(batches.get()) : -1;
     }
 
     @Override

@@ -188,7 +188,7 @@ final class CacheFiles implements AutoCloseable {
         BlockLocation.Bytes range = block.location().bytes();
         try {
             return block.file()
-                    .using(channel -> matches(new FileRangeInput(channel, 0, range.size()), range, (_, _) -> {}));
+                    .using(channel -> matches(new FileRangeInput(channel::read, 0, range.size()), range, (_, _) -> {}));
         } catch (IOException e) {
             LOG.debug("Cannot read {}", block.file().path(), e);
             return false;

@@ -1,5 +1,6 @@
 package io.millrace.remote.store;
 
+import io.millrace.system.BulkInputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

@@ -105,7 +105,7 @@ public final class ManualTier {
                     offset,
                     range.endOffset(),
                     batches.sizeInBytes(),
-                    () -> new FileRangeInput(batches.channel(), batches.position(), end),
+                    () -> new FileRangeInput(batches.channel()::read, batches.position(), end),
                     range.aborted(),
                     range.snapshot());
             segments.add(writer.write(segment, 0));

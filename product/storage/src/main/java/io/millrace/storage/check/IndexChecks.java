@@ -55,7 +55,7 @@ public final class IndexChecks implements AutoCloseable {
             opened.add(opener.apply(file));
             return EntryCursor.of(opened.getLast(), entrySize);
         } catch (NoSuchFileException e) {
-            return EntryCursor.of(null, entrySize);
+            return EntryCursor.empty(entrySize);
         }
     }
 

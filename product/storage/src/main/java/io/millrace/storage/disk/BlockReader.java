@@ -1,20 +1,17 @@
 package io.millrace.storage.disk;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.ReadableByteChannel;
-import java.nio.channels.WritableByteChannel;
 import java.util.Arrays;
 import java.util.BitSet;
 
 /**
  * Reads a file in aligned blocks, as {@link Disk#openUncached} needs it, and gets past blocks that the disk cannot read. These read as zeros, and
- * {@link #isUnreadable} names them. Supports only reads at a position. Used by one thread.
+ * {@link #isUnreadable} names them. Used by one thread.
  */
-public final class BlockReader extends FileChannel {
+public final class BlockReader implements PositionalReader, Closeable {
     /** The size of a page and of the largest usual sector. */
     static final int BLOCK_BYTES = 4096;
 
@@ -138,87 +135,12 @@ public final class BlockReader extends FileChannel {
         return true;
     }
 
-    @Override
     public long size() {
         return size;
     }
 
     @Override
-    protected void implCloseChannel() throws IOException {
+    public void close() throws IOException {
         file.close();
-    }
-
-    @Override
-    public int read(ByteBuffer into) {
-        throw unsupported();
-    }
-
-    @Override
-    public long read(ByteBuffer[] buffers, int offset, int length) {
-        throw unsupported();
-    }
-
-    @Override
-    public int write(ByteBuffer from) {
-        throw unsupported();
-    }
-
-    @Override
-    public int write(ByteBuffer from, long at) {
-        throw unsupported();
-    }
-
-    @Override
-    public long write(ByteBuffer[] buffers, int offset, int length) {
-        throw unsupported();
-    }
-
-    @Override
-    public long position() {
-        throw unsupported();
-    }
-
-    @Override
-    public FileChannel position(long to) {
-        throw unsupported();
-    }
-
-    @Override
-    public FileChannel truncate(long to) {
-        throw unsupported();
-    }
-
-    @Override
-    public void force(boolean metaData) {
-        throw unsupported();
-    }
-
-    @Override
-    public long transferTo(long from, long count, WritableByteChannel target) {
-        throw unsupported();
-    }
-
-    @Override
-    public long transferFrom(ReadableByteChannel source, long from, long count) {
-        throw unsupported();
-    }
-
-    @Override
-    public MappedByteBuffer map(MapMode mode, long from, long bytes) {
-        throw unsupported();
-    }
-
-    @Override
-    public FileLock lock(long from, long bytes, boolean shared) {
-        throw unsupported();
-    }
-
-    @Override
-    public FileLock tryLock(long from, long bytes, boolean shared) {
-        throw unsupported();
-    }
-
-    private static UnsupportedOperationException unsupported() {
-        return new UnsupportedOperationException("a BlockReader only reads at a position");
     }
 }

@@ -10,9 +10,13 @@ public final class Reads {
 
     /** Fills the buffer from a position of the file on. Returns false if the file ends before. */
     public static boolean fully(FileChannel channel, ByteBuffer into, long from) throws IOException {
+        return fully(channel::read, into, from);
+    }
+
+    public static boolean fully(PositionalReader file, ByteBuffer into, long from) throws IOException {
         long at = from;
         while (into.hasRemaining()) {
-            int read = channel.read(into, at);
+            int read = file.read(into, at);
             if (read < 0) {
                 return false;
             }

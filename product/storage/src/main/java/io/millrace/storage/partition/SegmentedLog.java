@@ -5,7 +5,6 @@ import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
-import io.millrace.storage.LogProducer;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog.EpochEnd;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
@@ -20,7 +19,6 @@ import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.LostEnd;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
-import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.producer.LastRecord;
 import io.millrace.storage.read.LogReader;
 import io.millrace.storage.read.TimestampLookup;
@@ -28,6 +26,7 @@ import io.millrace.storage.recovery.LogLoader;
 import io.millrace.storage.recovery.RecoveredLog;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentWriter;
+import io.millrace.storage.verification.LogProducer;
 import io.millrace.storage.verification.Verifications;
 import io.millrace.system.IoConsumer;
 import java.io.IOException;
@@ -285,18 +284,7 @@ public final class SegmentedLog {
     }
 
     CompletableFuture<List<LogProducer>> producers() {
-        return withWriter(log ->
-                log.producers().active().stream().map(SegmentedLog::producer).toList());
-    }
-
-    private static LogProducer producer(ActiveProducer active) {
-        return new LogProducer(
-                active.producerId(),
-                active.epoch(),
-                active.lastSequence(),
-                active.lastActiveMs(),
-                active.coordinatorEpoch(),
-                active.transactionStart());
+        return withWriter(log -> log.producers().active());
     }
 
     /** Returns the last record of each producer in the log. */

@@ -2,6 +2,7 @@ package io.millrace.storage.producer;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
+import io.millrace.storage.verification.LogProducer;
 import io.millrace.storage.verification.Verification;
 import io.millrace.storage.verification.Verifications;
 import java.nio.ByteBuffer;
@@ -393,9 +394,9 @@ public final class ProducerStates {
     }
 
     /** Returns all producers for the DescribeProducers API. */
-    public List<ActiveProducer> active() {
-        List<ActiveProducer> active = new ArrayList<>(byId.size());
-        byId.forEach((id, state) -> active.add(new ActiveProducer(
+    public List<LogProducer> active() {
+        List<LogProducer> active = new ArrayList<>(byId.size());
+        byId.forEach((id, state) -> active.add(new LogProducer(
                 id,
                 state.epoch(),
                 state.lastSequence(),

@@ -147,7 +147,7 @@ public final class SegmentExport {
         int size = batches.sizeInBytes();
         long end = batches.position() + size;
         if (size < UNCACHED_BYTES_MIN || batches.cachedBytes(size) == size) {
-            return new FileRangeInput(batches.channel(), batches.position(), end);
+            return new FileRangeInput(batches.channel()::read, batches.position(), end);
         }
         ByteBuffer transfer = BlockReader.newTransferBuffer();
         BlockReader reader =

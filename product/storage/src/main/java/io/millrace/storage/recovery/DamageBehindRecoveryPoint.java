@@ -6,6 +6,7 @@ import io.millrace.storage.check.SegmentBounds;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.FileRangeInput;
+import io.millrace.storage.disk.PositionalReader;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.segment.BatchCursor;
@@ -13,7 +14,6 @@ import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
@@ -89,7 +89,7 @@ final class DamageBehindRecoveryPoint {
     /** The usual case, which needs no search: the batches are intact up to the end, or up to an interrupted write. */
     private boolean isUndamaged() throws IOException {
         try {
-            return segment.log().using(this::isUndamaged);
+            return segment.log().using(file -> isUndamaged(file::read));
         } catch (IOException e) {
             if (DiskFault.mayPass(e)) {
                 throw e;
@@ -98,7 +98,7 @@ final class DamageBehindRecoveryPoint {
         }
     }
 
-    private boolean isUndamaged(FileChannel file) throws IOException {
+    private boolean isUndamaged(PositionalReader file) throws IOException {
         int size = segment.sizeInBytes();
         BatchCursor batch = new BatchCursor(file, position, size, BatchCursor.SCAN_BYTES);
         while (batch.next() && batch.baseOffset() >= intactEnd && batch.hasValidChecksum()) {
@@ -110,7 +110,7 @@ final class DamageBehindRecoveryPoint {
         return end > size || hasLostSector(file, batch.position(), end, intactEnd);
     }
 
-    private boolean isDamage(LogDamage range, FileChannel file, boolean hasNextSegment) throws IOException {
+    private boolean isDamage(LogDamage range, PositionalReader file, boolean hasNextSegment) throws IOException {
         boolean isAtEnd = range.endPosition() == segment.sizeInBytes();
         if (isAtEnd && !hasNextSegment) {
             return false;
@@ -124,7 +124,7 @@ final class DamageBehindRecoveryPoint {
     }
 
     /** Whether the file is shorter than its last batch. If the bytes match the checksum, the length is damaged instead. */
-    private static boolean endsWithinBatch(FileChannel file, LogDamage range) throws IOException {
+    private static boolean endsWithinBatch(PositionalReader file, LogDamage range) throws IOException {
         ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
         if (!Reads.fully(file, header, range.position())) {
             return true;
@@ -141,7 +141,8 @@ final class DamageBehindRecoveryPoint {
     }
 
     /** Whether a range that should start with a batch has zeros up to the end of a sector or of the range, or from the start of a sector. */
-    private static boolean hasLostSector(FileChannel file, int from, int to, long expectedOffset) throws IOException {
+    private static boolean hasLostSector(PositionalReader file, int from, int to, long expectedOffset)
+            throws IOException {
         ByteBuffer chunk = ByteBuffer.allocate(Math.min(BatchCursor.SCAN_BYTES, Math.max(Long.BYTES, to - from)));
         int zeros = 0;
         boolean hasExpectedOffset = false;

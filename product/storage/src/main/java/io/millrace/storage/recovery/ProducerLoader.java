@@ -9,7 +9,6 @@ import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.UnstableTransactions;
 import io.millrace.storage.log.Volume;
-import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.producer.TransactionChange;
@@ -17,6 +16,7 @@ import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.segment.TransactionIndex;
+import io.millrace.storage.verification.LogProducer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -139,7 +139,7 @@ public final class ProducerLoader {
     }
 
     /** Returns the producers of an open log as they were before an offset. Changes no file. */
-    public static List<ActiveProducer> producersAt(Volume volume, LogState log, long offset) throws IOException {
+    public static List<LogProducer> producersAt(Volume volume, LogState log, long offset) throws IOException {
         List<Segment> segments = log.segments().all();
         ProducerStates producers =
                 new ProducerStates(volume.config().producers().perLogMax());

@@ -4,7 +4,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.log.LeaderEpochs;
-import io.millrace.storage.producer.ActiveProducer;
+import io.millrace.storage.verification.LogProducer;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -16,8 +16,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.errors.PolicyViolationException;
-import org.apache.kafka.common.record.TimestampType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /**
  * Makes the batches that take the place of offsets that are given up: transaction markers that were lost with them, and batches without
@@ -47,7 +45,7 @@ final class GapBatches {
      *
      * @param abortOffset offset of its abort marker according to the transaction indexes, -1 if they have none
      */
-    record Open(ActiveProducer producer, long abortOffset, Sequel sequel) {}
+    record Open(LogProducer producer, long abortOffset, Sequel sequel) {}
 
     /**
      * @param isIndexReliable whether the transaction indexes were written while the range was intact. Otherwise a lost marker may have been
@@ -96,7 +94,7 @@ final class GapBatches {
     }
 
     private static ByteBuffer marker(Open open, boolean commit, long nowMs) {
-        ActiveProducer producer = open.producer();
+        LogProducer producer = open.producer();
         return new TransactionMarker(commit, Math.max(0, producer.coordinatorEpoch()))
                 .batch(nowMs, producer.producerId(), producer.epoch());
     }
@@ -114,7 +112,7 @@ final class GapBatches {
             int epoch = epochs.epochAt(start).orElse(NONE);
             ByteBuffer marker = markers.get(start);
             if (marker == null) {
-                all.put(empty(start, Objects.requireNonNull(starts.higher(start)) - 1, epoch));
+                all.put(RecordBatchFormat.emptyBatch(start, Objects.requireNonNull(starts.higher(start)) - 1, epoch));
             } else {
                 RecordBatchFormat.assign(marker, 0, start, epoch);
                 all.put(marker.duplicate());
@@ -123,26 +121,7 @@ final class GapBatches {
         return all.flip();
     }
 
-    /** Returns a batch without records, producer and timestamps. */
-    static ByteBuffer empty(long firstOffset, long lastOffset, int epoch) {
-        ByteBuffer batch = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
-        DefaultRecordBatch.writeEmptyHeader(
-                batch,
-                RecordBatchFormat.MAGIC_V2,
-                NONE,
-                (short) NONE,
-                NONE,
-                firstOffset,
-                lastOffset,
-                epoch,
-                TimestampType.CREATE_TIME,
-                NONE,
-                false,
-                false);
-        return batch.flip();
-    }
-
-    /** Whether a batch is one of {@link #empty}. Compaction leaves the timestamp in those that it empties. */
+    /** Whether a batch is one of {@link RecordBatchFormat#emptyBatch}. Compaction leaves the timestamp in those that it empties. */
     static boolean isGap(ByteBuffer header, int at) {
         return RecordBatchFormat.recordCount(header, at) == 0
                 && RecordBatchFormat.producerId(header, at) == NONE

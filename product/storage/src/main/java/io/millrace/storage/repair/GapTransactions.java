@@ -7,11 +7,11 @@ import io.millrace.storage.LogDamage;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.partition.SegmentedLog;
-import io.millrace.storage.producer.ActiveProducer;
 import io.millrace.storage.read.LogReader;
 import io.millrace.storage.recovery.IntactBatches;
 import io.millrace.storage.recovery.ProducerLoader;
 import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.verification.LogProducer;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -24,14 +24,14 @@ final class GapTransactions {
     private GapTransactions() {}
 
     /** @param present the producers at the end of the log */
-    static GapBatches gapFor(SegmentedLog log, LogDamage range, List<ActiveProducer> present) throws IOException {
+    static GapBatches gapFor(SegmentedLog log, LogDamage range, List<LogProducer> present) throws IOException {
         LogState state = log.state();
         boolean isIndexReliable = state.incompleteProducersFrom() > range.lastOffset();
-        List<ActiveProducer> open = ProducerLoader.producersAt(log.volume(), state, range.firstOffset()).stream()
+        List<LogProducer> open = ProducerLoader.producersAt(log.volume(), state, range.firstOffset()).stream()
                 .filter(producer -> producer.transactionStart() >= 0)
                 .toList();
         Map<Long, GapBatches.Sequel> sequels = new HashMap<>();
-        for (ActiveProducer producer : open) {
+        for (LogProducer producer : open) {
             if (present.stream().anyMatch(now -> now.transactionStart() == producer.transactionStart())) {
                 sequels.put(producer.producerId(), GapBatches.Sequel.STILL_OPEN);
             }
@@ -39,7 +39,7 @@ final class GapTransactions {
         findNextMarkers(
                 log,
                 range.lastOffset() + 1,
-                open.stream().map(ActiveProducer::producerId).collect(Collectors.toSet()),
+                open.stream().map(LogProducer::producerId).collect(Collectors.toSet()),
                 sequels);
         List<AbortedRecords> aborted =
                 LogReader.abortedTransactions(state.segments(), range.firstOffset(), range.lastOffset() + 1);

@@ -93,7 +93,7 @@ final class SegmentRewrite {
         for (LogDamage range : damage.ranges()) {
             if (range.firstOffset() <= last && range.lastOffset() >= first) {
                 keepOwnBefore(range.firstOffset(), List.of());
-                write(GapBatches.empty(
+                write(RecordBatchFormat.emptyBatch(
                         Math.max(first, range.firstOffset()),
                         Math.min(last, range.lastOffset()),
                         RecordBatchFormat.leaderEpoch(gap, 0)));
@@ -271,7 +271,7 @@ final class SegmentRewrite {
         }
         if (result.nextOffset() < endOffset && !result.endsWithDamage() && !RepairRun.isCompacted(log)) {
             // A check would take a gap at the end for lost data.
-            result.append(GapBatches.empty(
+            result.append(RecordBatchFormat.emptyBatch(
                     result.nextOffset(),
                     endOffset - 1,
                     log.state().epochs().epochAt(result.nextOffset()).orElse(-1)));

@@ -8,6 +8,7 @@ import io.millrace.protocol.records.RecordMemory.Lease;
 import io.millrace.protocol.records.RecordStream;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.disk.FileRangeInput;
+import io.millrace.storage.disk.PositionalReader;
 import io.millrace.storage.disk.Reads;
 import io.millrace.system.IoFunction;
 import java.io.IOException;
@@ -28,7 +29,7 @@ public final class BatchCursor {
     /** Chunk size for scans of large parts of a file. */
     public static final int SCAN_BYTES = 128 * 1024;
 
-    private final FileChannel channel;
+    private final PositionalReader channel;
     private final int limit;
     private final SegmentDamage skipped;
 
@@ -42,11 +43,15 @@ public final class BatchCursor {
     private long nextOffset;
 
     public BatchCursor(FileChannel channel, int from, int limit, int chunkBytes) {
+        this(channel::read, from, limit, chunkBytes);
+    }
+
+    public BatchCursor(PositionalReader channel, int from, int limit, int chunkBytes) {
         this(channel, from, limit, chunkBytes, SegmentDamage.NONE);
     }
 
     /** Makes a cursor that continues behind damaged ranges, and reads no byte of them. */
-    BatchCursor(FileChannel channel, int from, int limit, int chunkBytes, SegmentDamage skipped) {
+    BatchCursor(PositionalReader channel, int from, int limit, int chunkBytes, SegmentDamage skipped) {
         this.channel = channel;
         this.skipped = skipped;
         this.readLimit = skipped.isEmpty() ? limit : Math.min(from, limit);

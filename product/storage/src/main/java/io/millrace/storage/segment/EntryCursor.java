@@ -1,12 +1,14 @@
 package io.millrace.storage.segment;
 
+import io.millrace.storage.disk.BlockReader;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.PositionalReader;
 import io.millrace.storage.disk.Reads;
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import org.jspecify.annotations.Nullable;
 
 /** Iterates over the fixed-width entries of an index file and reads a block at a time. Used by one thread. */
 public final class EntryCursor implements AutoCloseable {
@@ -19,15 +21,17 @@ public final class EntryCursor implements AutoCloseable {
     private static final int BLOCK_ENTRIES = 512;
     private static final int CHUNK_BYTES = 64 << 10;
 
-    private final @Nullable FileChannel channel;
+    private final PositionalReader channel;
+    private final Closeable file;
     private final int entrySize;
     private final long size;
     private ByteBuffer block = ByteBuffer.allocate(0);
     private long blockStart;
     private long position;
 
-    private EntryCursor(@Nullable FileChannel channel, int entrySize, long size) {
+    private EntryCursor(PositionalReader channel, Closeable file, int entrySize, long size) {
         this.channel = channel;
+        this.file = file;
         this.entrySize = entrySize;
         this.size = size;
         this.position = -entrySize;
@@ -35,12 +39,20 @@ public final class EntryCursor implements AutoCloseable {
 
     /** Opens a file with its present size. A missing file has no entries. */
     public static EntryCursor open(Disk disk, Path file, int entrySize) throws IOException {
-        return of(disk.exists(file) ? disk.openToRead(file) : null, entrySize);
+        if (!disk.exists(file)) {
+            return empty(entrySize);
+        }
+        FileChannel channel = disk.openToRead(file);
+        return new EntryCursor(channel::read, channel, entrySize, channel.size());
     }
 
-    /** Takes over an open file with its present size. Without a file there are no entries. */
-    public static EntryCursor of(@Nullable FileChannel channel, int entrySize) throws IOException {
-        return new EntryCursor(channel, entrySize, channel == null ? 0 : channel.size());
+    /** Takes over an open file. */
+    public static EntryCursor of(BlockReader file, int entrySize) {
+        return new EntryCursor(file, file, entrySize, file.size());
+    }
+
+    public static EntryCursor empty(int entrySize) {
+        return new EntryCursor((_, _) -> -1, () -> {}, entrySize, 0);
     }
 
     /** Number of bytes behind the last complete entry. */
@@ -51,7 +63,7 @@ public final class EntryCursor implements AutoCloseable {
     /** Moves to the next entry. The first call moves to the first entry. */
     public boolean next() throws IOException {
         position += entrySize;
-        if (channel == null || position + entrySize > size) {
+        if (position + entrySize > size) {
             return false;
         }
         if (position + entrySize > blockStart + block.limit()) {
@@ -64,7 +76,7 @@ public final class EntryCursor implements AutoCloseable {
 
     /** Whether this entry and at least one more up to the end are zeros. Kafka preallocates the indexes of the active segment so. */
     public boolean isPreallocated() throws IOException {
-        if (channel == null || (intAt(0) | intAt(4)) != 0 || size - position < 2L * entrySize) {
+        if (size == 0 || (intAt(0) | intAt(4)) != 0 || size - position < 2L * entrySize) {
             return false;
         }
         for (long from = position; from < size; from += CHUNK_BYTES) {
@@ -95,8 +107,6 @@ public final class EntryCursor implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        if (channel != null) {
-            channel.close();
-        }
+        file.close();
     }
 }

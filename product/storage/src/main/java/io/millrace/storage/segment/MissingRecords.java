@@ -2,6 +2,7 @@ package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.PositionalReader;
 import io.millrace.storage.disk.Reads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -40,7 +41,7 @@ public final class MissingRecords {
     }
 
     /** Whether a range of a file consists of these bytes. */
-    public static boolean areAt(FileChannel file, int from, int to) throws IOException {
+    public static boolean areAt(PositionalReader file, int from, int to) throws IOException {
         ByteBuffer found = ByteBuffer.allocate(SIZE);
         return to - from == SIZE
                 && Reads.fully(file, found, from)

@@ -136,7 +136,7 @@ public final class Segment {
 
     /** Returns a cursor over the batches outside of the known damage. */
     public BatchCursor batches(FileChannel channel, int from, int limit, int chunkBytes) {
-        return new BatchCursor(channel, from, limit, chunkBytes, damage);
+        return new BatchCursor(channel::read, from, limit, chunkBytes, damage);
     }
 
     /** Rebuilds the offset index and the time index from the batches. */

@@ -1,6 +1,6 @@
 package io.millrace.storage.work;
 
-import io.millrace.system.ThreadEnd;
+import com.google.common.util.concurrent.Uninterruptibles;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.locks.Condition;
@@ -103,7 +103,7 @@ final class WorkerChain {
             } finally {
                 lock.unlock();
             }
-            ThreadEnd.await(thread);
+            Uninterruptibles.joinUninterruptibly(thread);
         }
 
         /** Runs the step once. Returns whether the worker goes on. */

@@ -1,4 +1,4 @@
-package io.millrace.remote.store;
+package io.millrace.system;
 
 import java.io.IOException;
 import java.io.InputStream;

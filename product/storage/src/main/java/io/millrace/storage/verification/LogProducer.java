@@ -1,4 +1,4 @@
-package io.millrace.storage;
+package io.millrace.storage.verification;
 
 /**
  * A producer of a log, as DescribeProducers shows it.

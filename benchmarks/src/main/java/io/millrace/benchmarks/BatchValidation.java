@@ -48,6 +48,6 @@ public class BatchValidation {
 
     @Benchmark
     public @Nullable RejectedBatch check() {
-        return RecordBatchValidation.check(batch.duplicate(), TopicSettings.DEFAULTS, PRODUCE_VERSION, nowMs);
+        return RecordBatchValidation.check(batch.duplicate(), TopicSettings.DEFAULTS, PRODUCE_VERSION, nowMs, null);
     }
 }

@@ -89,7 +89,7 @@ final class SingleBroker implements AutoCloseable {
                 System::nanoTime,
                 metadata);
         Replication replication = new Replication(replicas, environment, ReplicationConfig.DEFAULTS);
-        return new FetchHandler(replication, new FetchSessions(FetchSessions.DEFAULT_SLOTS), metadata::image, 50 << 20);
+        return new FetchHandler(replication, new FetchSessions(1000), metadata::image, 50 << 20);
     }
 
     RequestContext context(short version) {

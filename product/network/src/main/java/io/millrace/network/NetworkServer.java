@@ -143,13 +143,6 @@ public final class NetworkServer implements AutoCloseable {
     }
 
     /**
-     * Opens a listener without TLS and SASL, as {@link #listen(String, InetSocketAddress, TlsListener, SaslListener)}.
-     */
-    public InetSocketAddress listen(String listenerName, InetSocketAddress address) throws IOException {
-        return listen(listenerName, address, null, null);
-    }
-
-    /**
      * Opens a listener.
      *
      * @param address port 0 selects a free port

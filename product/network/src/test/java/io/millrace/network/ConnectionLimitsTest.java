@@ -53,7 +53,7 @@ class ConnectionLimitsTest {
         server = new NetworkServer(
                 NetworkConfig.DEFAULTS, new Peers(key), new BlockingPool("request", BlockingPool.MANY_TASKS));
         server.serve(new RequestDispatcher(List.of(new EchoHandler(), fetches)));
-        address = server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        address = server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
         server.updateQuota(new ConnectionQuota(2, 1_000));
         broker = new BrokerConnections(0, _ -> Optional.of(address), null, key, 600_000, 1);
     }

@@ -41,7 +41,7 @@ class ConnectionThrottleTest {
         server = new NetworkServer(
                 NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
         server.serve(new RequestDispatcher(List.of(new EchoHandler(), produces)));
-        address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
     }
 
     @AfterEach

@@ -114,7 +114,8 @@ class GroupedWritesTest {
 
     private TestClient connect() throws IOException {
         server.serve(new RequestDispatcher(List.of(new WritingHandler(), new NotingHandler())));
-        return new TestClient(server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0)));
+        return new TestClient(
+                server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null));
     }
 
     /** The timeout carries the number to the handler. */

@@ -64,7 +64,7 @@ class LargeResponsesTest {
                 epoll,
                 allocator);
         server.serve(new RequestDispatcher(List.of(lists, new EchoHandler())));
-        address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
     }
 
     @AfterEach

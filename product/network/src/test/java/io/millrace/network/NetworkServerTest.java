@@ -414,7 +414,7 @@ class NetworkServerTest {
         running = new NetworkServer(
                 config, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS), epoll, allocator);
         running.serve(dispatcher);
-        address = running.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        address = running.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
         return connectAgain();
     }
 

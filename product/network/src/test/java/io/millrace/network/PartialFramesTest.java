@@ -36,7 +36,7 @@ class PartialFramesTest {
 
     PartialFramesTest() throws IOException {
         server.serve(new RequestDispatcher(List.of(produces)));
-        address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+        address = server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
     }
 
     @AfterEach

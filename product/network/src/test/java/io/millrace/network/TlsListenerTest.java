@@ -135,7 +135,7 @@ class TlsListenerTest {
     @Test
     void refusesBrokerProtocolAtPlaintextListener() throws Exception {
         InetSocketAddress plaintext =
-                server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
         try (Socket socket = new Socket(plaintext.getAddress(), plaintext.getPort())) {
             socket.setSoTimeout(20_000);
             assertThat(responseToJoin(socket)).isEmpty();

@@ -29,10 +29,6 @@ public record BrokerServices(
         TransactionCoordinator transactions,
         ProducerIds producerIds,
         TransactionVerifier verifier) {
-    /** For a broker without listeners, key stores and schema registry, which checks changes by the metadata alone. */
-    public List<ApiHandler<?>> handlers(HandlerSettings settings, StateBudget fetchSessions) {
-        return handlers(settings, fetchSessions, ChangeSubmitter.to(components.metadata()), SchemaValidator.ABSENT);
-    }
 
     /** All handlers except those for ApiVersions and for the metadata quorum, which simulated brokers do not have. */
     public List<ApiHandler<?>> handlers(

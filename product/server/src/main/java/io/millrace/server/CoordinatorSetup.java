@@ -18,7 +18,7 @@ import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
-import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.shard.GroupCoordinatorService;
 import io.millrace.coordinator.share.ShareCoordinator;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
@@ -37,6 +37,7 @@ import io.millrace.server.settings.HandlerSettings;
 import io.millrace.server.settings.MaxMessageBytes;
 import io.millrace.server.settings.TopicSettingsResolver;
 import io.millrace.system.BlockingPool;
+import java.util.UUID;
 import java.util.concurrent.Executor;
 import java.util.function.IntSupplier;
 import org.apache.kafka.common.internals.Topic;
@@ -132,9 +133,10 @@ final class CoordinatorSetup {
         int partitions = partitions(
                 log.topic(),
                 HandlerSettings.of(values).topicDefaults().offsets().partitions());
-        return GroupCoordinatorFactory.coordinator(
+        return GroupCoordinatorService.create(
                 CoordinatorSettings.groups(values, partitions, maxMessageBytes(log.topic())),
                 environment(log, StateKind.GROUPS),
+                () -> UUID.randomUUID().toString(),
                 new GroupContextSource(metadata::image, () -> consumerGroups),
                 shareStates);
     }

@@ -15,11 +15,6 @@ public record TopicDefaults(
         CoordinatorTopic offsets,
         CoordinatorTopic transactions,
         CoordinatorTopic shareState) {
-    /** Uses the same settings for __share_group_state as for __transaction_state. */
-    public TopicDefaults(
-            int numPartitions, short replicationFactor, CoordinatorTopic offsets, CoordinatorTopic transactions) {
-        this(numPartitions, replicationFactor, offsets, transactions, transactions);
-    }
 
     /**
      * Settings of a coordinator's internal topic.

@@ -34,6 +34,7 @@ public final class TestCluster implements AutoCloseable {
             2,
             (short) 3,
             new CoordinatorTopic(50, (short) 3, 104_857_600, 1),
+            new CoordinatorTopic(50, (short) 3, 104_857_600, 2),
             new CoordinatorTopic(50, (short) 3, 104_857_600, 2));
     public static final String LISTENER = "PLAINTEXT";
 

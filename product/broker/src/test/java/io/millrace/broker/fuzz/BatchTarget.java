@@ -78,7 +78,7 @@ public final class BatchTarget {
         // As in Kafka, only the header's time is checked if a producer has set the type LogAppendTime.
         boolean hasCreateTimes =
                 batch.limit() >= RecordBatchFormat.HEADER_SIZE && !RecordBatchFormat.isLogAppendTime(batch, 0);
-        if (RecordBatchValidation.check(batch, settings, ApiKeys.PRODUCE.latestVersion(), NOW_MS) != null) {
+        if (RecordBatchValidation.check(batch, settings, ApiKeys.PRODUCE.latestVersion(), NOW_MS, null) != null) {
             return;
         }
         if (!RecordBatchValidation.needsDecompression(batch, settings, NOW_MS)

@@ -11,7 +11,8 @@ import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
-import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.shard.GroupCoordinatorService;
+import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
@@ -21,6 +22,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -54,10 +57,12 @@ class GroupCoordinatorElectionsTest {
         broker.cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
         broker.cluster.register(1, false, TestCluster.LISTENER);
         threads = new CoordinatorThreads(1);
-        groups = GroupCoordinatorFactory.coordinator(
+        groups = GroupCoordinatorService.create(
                 GroupConfig.DEFAULTS,
                 threads.environment(new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, broker.replicas, 1 << 16)),
-                new GroupContextSource(broker.cluster.metadata::image, () -> ConsumerGroupConfig.DEFAULTS));
+                () -> UUID.randomUUID().toString(),
+                new GroupContextSource(broker.cluster.metadata::image, () -> ConsumerGroupConfig.DEFAULTS),
+                _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
         broker.cluster.metadata.subscribe(new GroupCoordinatorElections(0, groups));
     }
 

@@ -7,7 +7,9 @@ import io.millrace.broker.groups.InternalTopicLog;
 import io.millrace.coordinator.CoordinatorThreads;
 import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
-import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.consumer.GroupContextSource;
+import io.millrace.coordinator.group.shard.GroupCoordinatorService;
+import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.RecordImport;
 import io.millrace.replication.partition.Partition;
@@ -16,6 +18,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
@@ -53,9 +56,12 @@ class HangingTransactionAborterTest {
     void open(@TempDir Path directory) throws Exception {
         broker = new BrokerFixture(directory);
         threads = new CoordinatorThreads(1);
-        groups = GroupCoordinatorFactory.coordinator(
+        groups = GroupCoordinatorService.create(
                 GroupConfig.DEFAULTS,
-                threads.environment(new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, broker.replicas, 1 << 16)));
+                threads.environment(new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, broker.replicas, 1 << 16)),
+                () -> UUID.randomUUID().toString(),
+                GroupContextSource.EMPTY,
+                _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
         aborter = new HangingTransactionAborter(
                 broker.replicas,
                 broker.cluster.metadata::image,

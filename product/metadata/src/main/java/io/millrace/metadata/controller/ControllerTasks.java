@@ -55,12 +55,7 @@ public final class ControllerTasks {
      * @param electionNanos leader.imbalance.check.interval.seconds
      */
     public record Settings(
-            long sessionNanos, boolean electPreferred, long electionNanos, ReplicaRepair.Settings replicas) {
-        /** Settings without repair of replica sets. */
-        public Settings(long sessionNanos, boolean electPreferred, long electionNanos) {
-            this(sessionNanos, electPreferred, electionNanos, ReplicaRepair.Settings.DISABLED);
-        }
-    }
+            long sessionNanos, boolean electPreferred, long electionNanos, ReplicaRepair.Settings replicas) {}
 
     /** @param nanoTime a monotonic clock */
     public ControllerTasks(MetadataLog log, Settings settings, LongSupplier nanoTime) {

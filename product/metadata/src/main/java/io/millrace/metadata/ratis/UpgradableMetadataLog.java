@@ -67,10 +67,6 @@ public final class UpgradableMetadataLog implements MetadataLog {
         return ClusterFile.exists(metaDirectory);
     }
 
-    public static UpgradableMetadataLog openStandalone(Path metaDirectory) throws IOException {
-        return openStandalone(metaDirectory, 0);
-    }
-
     /** @param minVersion a version that the log is known to have reached */
     public static UpgradableMetadataLog openStandalone(Path metaDirectory, long minVersion) throws IOException {
         return new UpgradableMetadataLog(LocalMetadataLog.open(metaDirectory, minVersion));

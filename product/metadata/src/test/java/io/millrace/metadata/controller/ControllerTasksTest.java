@@ -43,7 +43,10 @@ class ControllerTasksTest {
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
         log = LocalMetadataLog.open(directory);
-        tasks = new ControllerTasks(log, new ControllerTasks.Settings(SESSION, true, 5 * SESSION), clock::get);
+        tasks = new ControllerTasks(
+                log,
+                new ControllerTasks.Settings(SESSION, true, 5 * SESSION, ReplicaRepair.Settings.DISABLED),
+                clock::get);
         log.submit(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST)).join();
         for (int id = 0; id < 2; id++) {
             log.submit(new RegisterBroker(RandomCommands.broker(id, null, true)))

@@ -69,7 +69,7 @@ class UpgradableMetadataLogTest {
 
     private UpgradableMetadataLog standalone() throws Exception {
         group.settings(0);
-        UpgradableMetadataLog log = UpgradableMetadataLog.openStandalone(group.metaDirectory(0));
+        UpgradableMetadataLog log = UpgradableMetadataLog.openStandalone(group.metaDirectory(0), 0);
         opened.add(log);
         RandomCommands random = new RandomCommands(TestSeed.next());
         for (MetadataCommand command : RandomCommands.newCluster()) {
@@ -87,7 +87,7 @@ class UpgradableMetadataLogTest {
                 return log.group().orElseThrow().latest().get(60, TimeUnit.SECONDS);
             }
         }
-        try (UpgradableMetadataLog log = UpgradableMetadataLog.openStandalone(metaDirectory)) {
+        try (UpgradableMetadataLog log = UpgradableMetadataLog.openStandalone(metaDirectory, 0)) {
             assertThat(log.group()).isEmpty();
             return log.image();
         }
@@ -219,7 +219,7 @@ class UpgradableMetadataLogTest {
             }
         }
         assertThat(reopened(metaDirectory)).isEqualTo(before);
-        try (UpgradableMetadataLog again = UpgradableMetadataLog.openStandalone(metaDirectory)) {
+        try (UpgradableMetadataLog again = UpgradableMetadataLog.openStandalone(metaDirectory, 0)) {
             again.upgradeToCluster(settings(metaDirectory));
             assertThat(again.image()).isEqualTo(before);
             apply(again, new AllocateProducerIds(0, 1));
@@ -284,8 +284,8 @@ class UpgradableMetadataLogTest {
                     .isInstanceOf(ClassNotFoundException.class);
             Class<?> type = without.loadClass(UpgradableMetadataLog.class.getName());
             Path metaDirectory = directory.resolve("standalone");
-            AutoCloseable log =
-                    (AutoCloseable) type.getMethod("openStandalone", Path.class).invoke(null, metaDirectory);
+            AutoCloseable log = (AutoCloseable)
+                    type.getMethod("openStandalone", Path.class, long.class).invoke(null, metaDirectory, 0L);
             assertThat(type.getMethod("image").invoke(log)).isNotNull();
             log.close();
             assertThat(type.getMethod("isCluster", Path.class).invoke(null, metaDirectory))

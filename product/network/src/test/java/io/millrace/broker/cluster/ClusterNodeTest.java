@@ -21,6 +21,7 @@ import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.controller.ReplicaRepair;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisSettings;
@@ -63,7 +64,7 @@ class ClusterNodeTest {
     @TempDir
     private Path directory;
 
-    private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault());
+    private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault(), null);
     private final NetworkServer server =
             new NetworkServer(NetworkConfig.DEFAULTS, router, new BlockingPool("request", BlockingPool.MANY_TASKS));
     private String address = "";
@@ -72,7 +73,7 @@ class ClusterNodeTest {
     @BeforeEach
     void listen() throws IOException {
         InetSocketAddress free = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        address = "127.0.0.1:" + server.listen("TEST", free).getPort();
+        address = "127.0.0.1:" + server.listen("TEST", free, null, null).getPort();
     }
 
     @AfterEach
@@ -90,7 +91,7 @@ class ClusterNodeTest {
                 true,
                 100,
                 true,
-                new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE),
+                new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE, ReplicaRepair.Settings.DISABLED),
                 RatisSettings.Timing.DEFAULTS);
     }
 
@@ -201,11 +202,11 @@ class ClusterNodeTest {
     @Test
     void newMemberReportsReplicasWithoutLogAsLost() throws Exception {
         ClusterNode first = startStandalone();
-        PeerConnectionRouter secondRouter = new PeerConnectionRouter(SocketFactory.getDefault());
+        PeerConnectionRouter secondRouter = new PeerConnectionRouter(SocketFactory.getDefault(), null);
         try (NetworkServer secondServer = new NetworkServer(
                 NetworkConfig.DEFAULTS, secondRouter, new BlockingPool("request", BlockingPool.MANY_TASKS))) {
             int port = secondServer
-                    .listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null)
                     .getPort();
             ClusterNode second = ClusterNode.openMember(settings("second", address), secondRouter, "127.0.0.1:" + port);
             apply(second, new RegisterBroker(new BrokerRegistration(1, OTHER_DIRECTORY, 0, List.of(), null, true)));
@@ -230,8 +231,8 @@ class ClusterNodeTest {
             assertThat(obstacle.resolve("full").toFile().mkdirs()).isTrue();
             return new Admitted(new Uuid(6, 6), 3);
         });
-        ClusterBootstrap bootstrap =
-                new ClusterBootstrap(settings, new PeerConnectionRouter(SocketFactory.getDefault()), "127.0.0.1:1");
+        ClusterBootstrap bootstrap = new ClusterBootstrap(
+                settings, new PeerConnectionRouter(SocketFactory.getDefault(), null), "127.0.0.1:1");
         assertThatThrownBy(bootstrap::join).isInstanceOf(IOException.class);
         assertThat(NodeIdentity.isMember(settings.metaDirectory())).isFalse();
         Files.delete(obstacle.resolve("full"));
@@ -251,7 +252,8 @@ class ClusterNodeTest {
             received.complete(request);
             return new Admitted(request.cluster(), request.broker().id());
         });
-        new ClusterBootstrap(settings, new PeerConnectionRouter(SocketFactory.getDefault()), "127.0.0.1:1").join();
+        new ClusterBootstrap(settings, new PeerConnectionRouter(SocketFactory.getDefault(), null), "127.0.0.1:1")
+                .join();
         assertThat(received.resultNow().cluster()).isEqualTo(new Uuid(6, 6));
         assertThat(received.resultNow().broker().id()).isEqualTo(4);
     }

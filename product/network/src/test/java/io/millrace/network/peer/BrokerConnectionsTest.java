@@ -38,7 +38,7 @@ class BrokerConnectionsTest {
     void serve() throws IOException {
         server.serve(new RequestDispatcher(List.of(new EchoHandler(), new ManualProduceHandler())));
         InetSocketAddress address =
-                server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+                server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
         connections = new BrokerConnections(
                 0,
                 broker -> broker == BROKER ? Optional.of(address) : Optional.empty(),

@@ -38,7 +38,7 @@ class JoinClientTest {
     private static final long METADATA_VERSION = 9;
     private static final Admitted ADMITTED = new Admitted(new Uuid(6, 7), 8);
 
-    private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault());
+    private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault(), null);
     private final Deque<JoinResponse> responses = new ArrayDeque<>();
     private final List<JoinRequest> received = new ArrayList<>();
     private final NetworkServer server =
@@ -48,7 +48,7 @@ class JoinClientTest {
     @BeforeEach
     void listen() throws IOException {
         address = "127.0.0.1:"
-                + server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                + server.listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null)
                         .getPort();
         router.onJoinRequest(request -> {
             received.add(request);

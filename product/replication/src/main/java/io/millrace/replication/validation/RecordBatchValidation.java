@@ -34,14 +34,9 @@ public final class RecordBatchValidation {
      * incomplete second one, and corrects the header's largest timestamp.
      *
      * @param produceVersion version of the Produce request
+     * @param schemas inspects the records in the same pass, unless they are compressed
      * @return null if the batch is valid
      */
-    public static @Nullable RejectedBatch check(
-            ByteBuffer records, TopicSettings settings, short produceVersion, long nowMs) {
-        return check(records, settings, produceVersion, nowMs, null);
-    }
-
-    /** @param schemas inspects the records in the same pass, unless they are compressed */
     public static @Nullable RejectedBatch check(
             ByteBuffer records,
             TopicSettings settings,

@@ -68,7 +68,8 @@ class RecordBatchValidationOracleTest {
         short version = (short) random.nextInt(5, 14);
         String description = "seed " + seed + ", version " + version + ", " + hex(batch);
         KafkaLogOracle.Result kafkaResult = kafka.append(TestBatches.copy(batch), version);
-        RejectedBatch rejected = RecordBatchValidation.check(batch, settings, version, System.currentTimeMillis());
+        RejectedBatch rejected =
+                RecordBatchValidation.check(batch, settings, version, System.currentTimeMillis(), null);
         boolean decompressed = rejected == null
                 && RecordBatchValidation.needsDecompression(batch, settings, System.currentTimeMillis());
         if (decompressed && !RecordConversion.acceptQuickly(batch, settings, System.currentTimeMillis())) {

@@ -144,7 +144,8 @@ public class RecordBatchValidationTest {
                 TestBatches.record(NOW, "k", "v"),
                 TestBatches.record(NOW + 3_600_001, "k", "v"));
 
-        RejectedBatch rejected = Objects.requireNonNull(RecordBatchValidation.check(batch, settings, LATEST, NOW));
+        RejectedBatch rejected =
+                Objects.requireNonNull(RecordBatchValidation.check(batch, settings, LATEST, NOW, null));
 
         assertThat(rejected.recordErrors())
                 .extracting(RejectedBatch.RecordError::batchIndex)
@@ -216,7 +217,8 @@ public class RecordBatchValidationTest {
     }
 
     private void assertAccepted(ByteBuffer batch) {
-        assertThat(RecordBatchValidation.check(batch, settings, LATEST, NOW)).isNull();
+        assertThat(RecordBatchValidation.check(batch, settings, LATEST, NOW, null))
+                .isNull();
     }
 
     private void assertRejected(ByteBuffer batch, Errors error) {
@@ -224,7 +226,7 @@ public class RecordBatchValidationTest {
     }
 
     private Errors error(ByteBuffer batch, short version) {
-        RejectedBatch rejected = RecordBatchValidation.check(batch, settings, version, NOW);
+        RejectedBatch rejected = RecordBatchValidation.check(batch, settings, version, NOW, null);
         return rejected == null ? Errors.NONE : rejected.error();
     }
 

@@ -48,7 +48,7 @@ class RecordConversionTest {
             ByteBuffer converted = converted(new RecordConversion(settings(target), NOW), batch);
 
             assertThat(RecordBatchFormat.compressionId(converted, 0)).isEqualTo(target.id);
-            assertThat(RecordBatchValidation.check(converted, settings(target), (short) 13, NOW))
+            assertThat(RecordBatchValidation.check(converted, settings(target), (short) 13, NOW, null))
                     .isNull();
             assertThat(records(converted)).isEqualTo(records(batch));
         }

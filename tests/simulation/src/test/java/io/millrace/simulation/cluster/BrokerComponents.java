@@ -1,6 +1,7 @@
 package io.millrace.simulation.cluster;
 
 import io.millrace.broker.api.ApiHandler;
+import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.groups.InternalTopicLog;
 import io.millrace.broker.topics.TopicDefaults;
@@ -16,9 +17,10 @@ import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig.Bounded;
 import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.coordinator.group.consumer.MigrationPolicy;
-import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.shard.GroupCoordinatorService;
 import io.millrace.coordinator.group.share.ShareGroupConfig;
 import io.millrace.coordinator.group.streams.StreamsGroupConfig;
+import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.transaction.TransactionConfig;
 import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.coordinator.transaction.TransactionCoordinatorService;
@@ -35,6 +37,7 @@ import io.millrace.replication.follower.ReplicationConfig;
 import io.millrace.replication.follower.ReplicationConfig.FetchLimits;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.SchemaValidator;
 import io.millrace.server.AdminApis;
 import io.millrace.server.BrokerServices;
 import io.millrace.server.ShareGroups;
@@ -60,6 +63,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.internals.Topic;
 
@@ -196,8 +200,12 @@ public final class BrokerComponents {
                 ShareGroupConfig.DEFAULTS,
                 StreamsGroupConfig.DEFAULTS);
         GroupContextSource topics = new GroupContextSource(metadata::image, () -> CONSUMER_GROUPS);
-        return GroupCoordinatorFactory.coordinator(
-                config, environment(offsetsLog, timer), cluster::nextMemberId, topics);
+        return GroupCoordinatorService.create(
+                config,
+                environment(offsetsLog, timer),
+                cluster::nextMemberId,
+                topics,
+                _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
     }
 
     private TransactionCoordinator createTransactionCoordinator(
@@ -235,8 +243,10 @@ public final class BrokerComponents {
 
     List<ApiHandler<?>> handlers() {
         List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(
-                new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC), true, 2_000, 1 << 20, 100),
-                StateBudget.unlimited(StateKind.FETCH_SESSIONS)));
+                new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC, TOPIC), true, 2_000, 1 << 20, 100),
+                StateBudget.unlimited(StateKind.FETCH_SESSIONS),
+                ChangeSubmitter.to(services.components().metadata()),
+                SchemaValidator.ABSENT));
         shares.ifPresent(open -> handlers.addAll(open.handlers(groups)));
         return handlers;
     }

@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * no session, and names all its partitions in each fetch. Thread-safe.
  */
 public final class FetchSessions {
-    /** Kafka's default of max.incremental.fetch.session.cache.slots. */
-    public static final int DEFAULT_SLOTS = 1000;
 
     static final long EVICTION_MS = 120_000;
     /** A fetch with more partitions gets no session. */

@@ -38,12 +38,10 @@ public final class PeerConnectionRouter implements PeerConnections {
     private volatile Function<JoinRequest, JoinResponse> joinRequests =
             request -> new JoinResponse.Retry("it is still starting");
 
-    /** @param clientSockets connects to the routers of other brokers: with TLS if they use it, as this one */
-    public PeerConnectionRouter(SocketFactory clientSockets) {
-        this(clientSockets, null);
-    }
-
-    /** @param key authenticates brokers without TLS; null if they use TLS among each other */
+    /**
+     * @param clientSockets connects to the routers of other brokers: with TLS if they use it, as this one
+     * @param key authenticates brokers without TLS; null if they use TLS among each other
+     */
     public PeerConnectionRouter(SocketFactory clientSockets, @Nullable BrokerKey key) {
         this.clientSockets = clientSockets;
         this.key = key;

@@ -12,7 +12,9 @@ import io.millrace.broker.topics.AutoTopics;
 import io.millrace.coordinator.CoordinatorThreads;
 import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
-import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.consumer.GroupContextSource;
+import io.millrace.coordinator.group.shard.GroupCoordinatorService;
+import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
@@ -20,6 +22,8 @@ import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.store.LogDirectories;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.DeleteGroupsRequestData;
@@ -73,7 +77,12 @@ class GroupHandlersTest {
         threads = new CoordinatorThreads(1);
         Replicas replicas = new Replicas(0, logs, (image, topic) -> TopicSettings.DEFAULTS);
         InternalTopicLog log = new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, replicas, 1 << 16);
-        groups = GroupCoordinatorFactory.coordinator(GroupConfig.DEFAULTS, threads.environment(log));
+        groups = GroupCoordinatorService.create(
+                GroupConfig.DEFAULTS,
+                threads.environment(log),
+                () -> UUID.randomUUID().toString(),
+                GroupContextSource.EMPTY,
+                _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
         cluster.metadata.subscribe(replicas);
         cluster.metadata.subscribe(new GroupCoordinatorElections(0, groups));
         offsets = new OffsetClient(

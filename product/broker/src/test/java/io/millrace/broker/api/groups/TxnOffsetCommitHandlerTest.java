@@ -11,13 +11,16 @@ import io.millrace.coordinator.CoordinatorThreads;
 import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.coordinator.group.GroupCoordinator.GroupClient;
-import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.consumer.GroupContextSource;
+import io.millrace.coordinator.group.shard.GroupCoordinatorService;
+import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.TransactionVerificationState;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -56,7 +59,12 @@ class TxnOffsetCommitHandlerTest {
         broker = new BrokerFixture(directory);
         threads = new CoordinatorThreads(1);
         InternalTopicLog log = new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, broker.replicas, 1 << 16);
-        groups = GroupCoordinatorFactory.coordinator(GroupConfig.DEFAULTS, threads.environment(log));
+        groups = GroupCoordinatorService.create(
+                GroupConfig.DEFAULTS,
+                threads.environment(log),
+                () -> UUID.randomUUID().toString(),
+                GroupContextSource.EMPTY,
+                _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
         broker.cluster.metadata.subscribe(new GroupCoordinatorElections(0, groups));
         handler = new TxnOffsetCommitHandler(broker.cluster.metadata, broker.replicas, groups, broker.verifier);
         topicId = broker.create("t", 1);

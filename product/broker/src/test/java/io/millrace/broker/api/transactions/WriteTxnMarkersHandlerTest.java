@@ -10,10 +10,14 @@ import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.coordinator.CoordinatorThreads;
 import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.GroupCoordinator;
-import io.millrace.coordinator.group.shard.GroupCoordinatorFactory;
+import io.millrace.coordinator.group.consumer.GroupContextSource;
+import io.millrace.coordinator.group.shard.GroupCoordinatorService;
+import io.millrace.coordinator.share.ShareStateResult;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
@@ -38,9 +42,12 @@ class WriteTxnMarkersHandlerTest {
     void open(@TempDir Path directory) throws IOException {
         broker = new BrokerFixture(directory);
         threads = new CoordinatorThreads(1);
-        groups = GroupCoordinatorFactory.coordinator(
+        groups = GroupCoordinatorService.create(
                 GroupConfig.DEFAULTS,
-                threads.environment(new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, broker.replicas, 1 << 16)));
+                threads.environment(new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, broker.replicas, 1 << 16)),
+                () -> UUID.randomUUID().toString(),
+                GroupContextSource.EMPTY,
+                _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
         broker.cluster.metadata.subscribe(new GroupCoordinatorElections(0, groups));
         handler = new WriteTxnMarkersHandler(broker.replicas, new LocalMarkerWriter(groups));
         broker.create("t", 1);

@@ -2,6 +2,8 @@ package io.millrace.coordinator.group.shard;
 
 import io.millrace.coordinator.EncodedRecord;
 import io.millrace.coordinator.ReplyHandle;
+import io.millrace.coordinator.ShardEnvironment;
+import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardRouter;
 import io.millrace.coordinator.ShardRuntime;
 import io.millrace.coordinator.ShardedCoordinator;
@@ -12,6 +14,7 @@ import io.millrace.coordinator.group.GroupCoordinator.TransactionalProducer;
 import io.millrace.coordinator.group.GroupShardCommand;
 import io.millrace.coordinator.group.GroupShardCommand.ListAll;
 import io.millrace.coordinator.group.classic.ClassicGroupResponses;
+import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.coordinator.group.consumer.RequestRejection;
 import io.millrace.coordinator.group.record.ShareStateTopic;
 import io.millrace.coordinator.group.share.ShareGroupHeartbeat;
@@ -82,6 +85,27 @@ public final class GroupCoordinatorService extends ShardedCoordinator implements
     private final Supplier<String> memberIds;
     private final ConsumerHeartbeatValidation heartbeatValidation;
     private final ShareStateStore shareStates;
+
+    /**
+     * Creates a coordinator that leads no shard yet. Closing it does not stop the threads of the environment.
+     *
+     * @param memberIds generates the random part of member IDs
+     * @param contextSource supplies the topics and configuration for consumer groups
+     */
+    public static GroupCoordinator create(
+            GroupConfig config,
+            ShardEnvironment environment,
+            Supplier<String> memberIds,
+            GroupContextSource contextSource,
+            ShareStateStore shareStates) {
+        var runtime = new ShardRuntime<>(
+                config.offsetsTopicPartitions(),
+                new GroupCoordinatorShardFactory(config, contextSource),
+                environment,
+                new ShardLimits(config.maxWaitingRequests(), config.maxBatchBytes()));
+        var validation = new ConsumerHeartbeatValidation(contextSource, environment.loader());
+        return new GroupCoordinatorService(config, runtime, memberIds, validation, shareStates);
+    }
 
     /** @param shareStates the delivery state of share groups, which is deleted with them */
     public GroupCoordinatorService(

@@ -1,6 +1,6 @@
 /**
  * Runs the group coordinator on the shard runtime. {@link GroupCoordinatorService} sends requests to the shards.
- * {@link GroupCoordinatorShard} passes them to the classes that serve them. {@link GroupCoordinatorFactory} creates a
+ * {@link GroupCoordinatorShard} passes them to the classes that serve them. {@link GroupCoordinatorService#create} creates a
  * coordinator.
  */
 @NullMarked

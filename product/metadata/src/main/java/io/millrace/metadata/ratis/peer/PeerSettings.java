@@ -25,18 +25,6 @@ public record PeerSettings(
         ServerSocketFactory serverSockets,
         FrameFilter filter) {
 
-    /** Settings for plain TCP. */
-    public static PeerSettings plain(Uuid cluster, String self, InetSocketAddress listen, Duration connectTimeout) {
-        return new PeerSettings(
-                cluster,
-                self,
-                listen,
-                connectTimeout,
-                SocketFactory.getDefault(),
-                ServerSocketFactory.getDefault(),
-                (from, to) -> true);
-    }
-
     /** Drops frames between two peers. Tests use it to partition the network; otherwise all frames pass. */
     public interface FrameFilter {
         boolean passes(String from, String to);

@@ -23,6 +23,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ServerSocketFactory;
+import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -77,7 +79,17 @@ class PeerNetworkTest {
 
     private PeerNetwork network(Uuid cluster, String self, PositionCheck positions) {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-        PeerNetwork network = new PeerNetwork(PeerSettings.plain(cluster, self, any, TIMEOUT), positions, handler);
+        PeerNetwork network = new PeerNetwork(
+                new PeerSettings(
+                        cluster,
+                        self,
+                        any,
+                        TIMEOUT,
+                        SocketFactory.getDefault(),
+                        ServerSocketFactory.getDefault(),
+                        (_, _) -> true),
+                positions,
+                handler);
         networks.add(network);
         return network;
     }

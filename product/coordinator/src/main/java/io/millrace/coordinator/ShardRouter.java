@@ -11,12 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  * Routes requests to the shards of one coordinator: to the shard that holds a group or transactional ID, or to all
  * shards, whose replies it combines. Safe for any thread.
  */
-public final class ShardRouter<C, R> {
-    private final ShardRuntime<C, R> runtime;
-
-    public ShardRouter(ShardRuntime<C, R> runtime) {
-        this.runtime = runtime;
-    }
+public record ShardRouter<C, R>(ShardRuntime<C, R> runtime) {
 
     /**
      * The entries of one shard, or of all shards.

@@ -22,16 +22,8 @@ import org.slf4j.LoggerFactory;
  * for. The result depends only on the image, so it is the same for a broker that has missed changes. Runs on the metadata
  * log's thread.
  */
-final class DeletedTopicLogs {
+record DeletedTopicLogs(int brokerId, LogStore logs) {
     private static final Logger LOG = LoggerFactory.getLogger(DeletedTopicLogs.class);
-
-    private final int brokerId;
-    private final LogStore logs;
-
-    DeletedTopicLogs(int brokerId, LogStore logs) {
-        this.brokerId = brokerId;
-        this.logs = logs;
-    }
 
     /** The name and id that a log should have on this broker. Empty if it should not exist. */
     Optional<TopicIdPartition> place(TopicIdPartition log, ClusterImage image) {

@@ -16,16 +16,8 @@ import org.apache.kafka.common.Uuid;
  * <p>It must subscribe to the metadata log after the replicas, since a partition must exist before its shard is loaded.
  * Runs on the metadata log's thread.
  */
-public final class ShardElections implements MetadataLog.ImageListener {
-    private final int brokerId;
-    private final String topic;
-    private final ShardElectionListener shards;
-
-    public ShardElections(int brokerId, String topic, ShardElectionListener shards) {
-        this.brokerId = brokerId;
-        this.topic = topic;
-        this.shards = shards;
-    }
+public record ShardElections(int brokerId, String topic, ShardElectionListener shards)
+        implements MetadataLog.ImageListener {
 
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {

@@ -33,17 +33,11 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Executes a plan with Kafka's requests, for clusters whose controller cannot: Apache Kafka, and Millrace below feature level 9. Moves that
  * stall because a broker has stopped are cancelled after a while. Used by one thread.
  */
-final class ReassignmentRun {
+record ReassignmentRun(Admin admin) {
     private static final long POLL_INTERVAL_MS = 250;
 
     /** Time for a broker to restart before its moves are cancelled. */
     private static final long STALL_TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
-
-    private final Admin admin;
-
-    ReassignmentRun(Admin admin) {
-        this.admin = admin;
-    }
 
     /** Returns when all moves are finished or cancelled. Moves of topics that are deleted meanwhile count as finished. */
     Progress run(List<ReplicaMove> moves, int atOnce, ReassignmentThrottle throttle, Consumer<Progress> listener) {

@@ -26,8 +26,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Limits the bandwidth of moving replicas (KIP-73) like Kafka's tools: with a rate for all brokers, and a list of throttled replicas for each
  * topic. A command lists only the replicas that it is moving now, so several commands can run at the same time. If a command is killed, its
  * throttle stays until the replicas are copied, and the next command removes it ({@link #removeStale}).
+ *
+ * @param bytesPerSecond with {@link #UNLIMITED}, no method changes anything
  */
-final class ReassignmentThrottle implements AutoCloseable {
+record ReassignmentThrottle(Admin admin, long bytesPerSecond) implements AutoCloseable {
     private static final long UNLIMITED = MovePlan.DEFAULT_RATE;
 
     private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
@@ -35,15 +37,6 @@ final class ReassignmentThrottle implements AutoCloseable {
             List.of("leader.replication.throttled.rate", "follower.replication.throttled.rate");
     private static final String SOURCES = "leader.replication.throttled.replicas";
     private static final String TARGETS = "follower.replication.throttled.replicas";
-
-    private final Admin admin;
-    private final long bytesPerSecond;
-
-    /** @param bytesPerSecond with {@link #UNLIMITED}, no method changes anything */
-    ReassignmentThrottle(Admin admin, long bytesPerSecond) {
-        this.admin = admin;
-        this.bytesPerSecond = bytesPerSecond;
-    }
 
     /** Throttles the replicas of these moves. */
     void add(Collection<ReplicaMove> moves) {

@@ -16,17 +16,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Ends transactions: for their client, for a new producer that takes over, or after their timeout. A client of transactions version 2 gets
  * a new epoch with each end (KIP-890), so that late records of one transaction cannot become part of the next.
+ *
+ * @param markerWriter called when a transaction's outcome is committed, with the partitions that need a marker, and again without
+ *     partitions when all have theirs
  */
-final class EndTxn {
-    private final Consumer<Transaction> markerWriter;
-
-    /**
-     * @param markerWriter called when a transaction's outcome is committed, with the partitions that need a marker, and again without
-     *     partitions when all have theirs
-     */
-    EndTxn(Consumer<Transaction> markerWriter) {
-        this.markerWriter = markerWriter;
-    }
+record EndTxn(Consumer<Transaction> markerWriter) {
 
     CoordinatorResult<TransactionShardCommand, TransactionShardChange> end(
             @Nullable Transaction current, End end, Timestamps now) {

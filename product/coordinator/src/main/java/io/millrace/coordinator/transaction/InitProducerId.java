@@ -15,12 +15,7 @@ import org.jspecify.annotations.Nullable;
  * Gives a transactional id to a new producer. This fences the previous producer and aborts its ongoing transaction. A client that names its
  * previous id and epoch succeeds only if no other producer has taken over since (KIP-360, KIP-588).
  */
-final class InitProducerId {
-    private final EndTxn endTxn;
-
-    InitProducerId(EndTxn endTxn) {
-        this.endTxn = endTxn;
-    }
+record InitProducerId(EndTxn endTxn) {
 
     CoordinatorResult<TransactionShardCommand, TransactionShardChange> init(
             @Nullable Transaction current, Init init, Timestamps now) {

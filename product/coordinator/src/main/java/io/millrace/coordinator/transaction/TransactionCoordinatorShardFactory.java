@@ -12,19 +12,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the shards of the transaction coordinator, and encodes and decodes the records of {@code __transaction_state}. */
-final class TransactionCoordinatorShardFactory
+record TransactionCoordinatorShardFactory(TransactionConfig config, OutcomeListener listener)
         implements CoordinatorShardFactory<TransactionShardCommand, TransactionShardChange> {
-    private final TransactionConfig config;
-    private final OutcomeListener listener;
 
     /** Notified when the outcome of a transaction is committed, so that its partitions get their markers. */
     interface OutcomeListener {
         void onOutcome(int shard, Transaction transaction);
-    }
-
-    TransactionCoordinatorShardFactory(TransactionConfig config, OutcomeListener listener) {
-        this.config = config;
-        this.listener = listener;
     }
 
     @Override

@@ -8,17 +8,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** Moves replicas away from file systems that are filling up, the largest first, and only to other file systems. */
-final class DiskShedding {
+record DiskShedding(Placement placement) {
     /** Well below the level at which shedding starts. */
     private static final double END_USED = 0.8;
     /** A replica that is a smaller part of its file system is not worth a move. */
     private static final double MIN_PART = 1e-5;
-
-    private final Placement placement;
-
-    DiskShedding(Placement placement) {
-        this.placement = placement;
-    }
 
     private List<FileSystem> filling(int broker) {
         return placement.space().of(placement.brokerIds().get(broker)).stream()

@@ -36,12 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Turns AlterConfigs requests into changes for the metadata log, and rejects unknown keys and invalid values. Pure. Errors are
  * ApiExceptions with the error codes of Apache Kafka.
  */
-public final class ConfigChangePlanner {
-    private final EffectiveConfig effective;
-
-    public ConfigChangePlanner(EffectiveConfig effective) {
-        this.effective = effective;
-    }
+public record ConfigChangePlanner(EffectiveConfig effective) {
 
     /**
      * One operation of an IncrementalAlterConfigs request (KIP-339).

@@ -31,20 +31,8 @@ import org.jspecify.annotations.Nullable;
  * one of this broker, the dynamic one of all brokers, the one that the broker was started with, the default. Immutable; dynamic values
  * are read from the image that a method is given.
  */
-public final class EffectiveConfig {
+public record EffectiveConfig(int brokerId, StaticConfig staticConfig) {
     private static final String MIN_IN_SYNC = TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG;
-
-    private final int brokerId;
-    private final StaticConfig staticConfig;
-
-    public EffectiveConfig(int brokerId, StaticConfig staticConfig) {
-        this.brokerId = brokerId;
-        this.staticConfig = staticConfig;
-    }
-
-    int brokerId() {
-        return brokerId;
-    }
 
     /** Broker values without dynamic configuration, for startup, when there is no image yet. */
     public static ConfigValues staticValues(StaticConfig staticConfig) {

@@ -14,7 +14,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /** Makes Ratis use {@link PeerNetwork}, and keeps the log appenders that Ratis creates. */
-final class PeerRpcFactory implements ServerFactory {
+record PeerRpcFactory(Dependencies dependencies) implements ServerFactory {
     static final String DEPENDENCIES = "millrace.dependencies";
 
     /** Passed to Ratis as a parameter, and back to this factory. */
@@ -31,12 +31,6 @@ final class PeerRpcFactory implements ServerFactory {
             parameters.put(DEPENDENCIES, this, Dependencies.class);
             return parameters;
         }
-    }
-
-    private final Dependencies dependencies;
-
-    PeerRpcFactory(Dependencies dependencies) {
-        this.dependencies = dependencies;
     }
 
     @Override

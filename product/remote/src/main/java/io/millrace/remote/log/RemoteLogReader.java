@@ -11,14 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Finds segments in a remote log. A lookup reads the manifest and at most two pages of each level. Segments that end at or before the
  * log's start do not exist for it. The first segment may have deleted records, whose timestamps count.
  */
-public final class RemoteLogReader {
-    private final RemoteLog log;
-    private final ManifestPages pages;
-
-    public RemoteLogReader(RemoteLog log, ManifestPages pages) {
-        this.log = log;
-        this.pages = pages;
-    }
+public record RemoteLogReader(RemoteLog log, ManifestPages pages) {
 
     /** Returns the first segment that ends behind an offset. For an offset in the log that is the one that contains it. */
     public Optional<RemoteSegment> segmentAt(long offset) throws IOException {

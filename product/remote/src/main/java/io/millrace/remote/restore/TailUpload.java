@@ -21,13 +21,8 @@ import org.apache.kafka.common.errors.OffsetMovedToTieredStorageException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 
 /** Adds the records of local logs that the previous point lacks to packs. Used by one thread. */
-public final class TailUpload {
+public record TailUpload(PackWriter packs, Set<String> sparsePacks, RemoteChunks remote, BooleanSupplier cancelled) {
     private static final int CHUNK_BYTES = 4 << 20;
-
-    private final PackWriter packs;
-    private final Set<String> sparsePacks;
-    private final RemoteChunks remote;
-    private final BooleanSupplier cancelled;
 
     /** Finds records that were uploaded in a segment after the point began. */
     public interface RemoteChunks {
@@ -46,13 +41,6 @@ public final class TailUpload {
             LogPosition stable = log.stableBefore(new LogPosition(highWatermark, -1, -1));
             return new Cut(log, highWatermark, epochBefore(log, highWatermark), stable.offset());
         }
-    }
-
-    public TailUpload(PackWriter packs, Set<String> sparsePacks, RemoteChunks remote, BooleanSupplier cancelled) {
-        this.packs = packs;
-        this.sparsePacks = sparsePacks;
-        this.remote = remote;
-        this.cancelled = cancelled;
     }
 
     private static int epochBefore(PartitionLog log, long offset) {

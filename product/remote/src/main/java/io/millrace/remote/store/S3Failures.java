@@ -15,20 +15,12 @@ import org.jspecify.annotations.Nullable;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Explains the failures of S3 requests: the setting that is wrong, and the next step. Pure. */
-final class S3Failures {
+record S3Failures(StoreLocation location, String bucket) {
     private static final String NO_CREDENTIALS = "Unable to load credentials from any of the providers";
     private static final Pattern NEXT_SOURCE = Pattern.compile("(?: : \\[|, )(?=\\w+Provider\\([^)]*\\): )");
     /** The SDK's reasons for a source of credentials that is not configured. */
     private static final Pattern UNUSED_SOURCE = Pattern.compile(NO_CREDENTIALS
             + "|must be specified|must be set|contained no credentials|Cannot fetch credentials from container|IMDS");
-
-    private final StoreLocation location;
-    private final String bucket;
-
-    S3Failures(StoreLocation location, String bucket) {
-        this.location = location;
-        this.bucket = bucket;
-    }
 
     /** Returns the error code in a response; empty if it has none. */
     static String code(S3Exception failure) {

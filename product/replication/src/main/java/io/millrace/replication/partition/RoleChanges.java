@@ -9,27 +9,15 @@ import org.apache.kafka.common.protocol.Errors;
 /**
  * Changes the role of this broker for one partition, and runs what only a follower may do: truncating the log and
  * taking over the leader's high watermark. Safe for any thread.
+ *
+ * @param lock the partition's
  */
-final class RoleChanges {
-    private final ReentrantLock lock;
-    private final PartitionRole role;
-    private final HighWatermarkTracker offsets;
-    private final DelayedRequests requests;
-    private final LogConfirmation confirmation;
-
-    /** @param lock the partition's */
-    RoleChanges(
-            ReentrantLock lock,
-            PartitionRole role,
-            HighWatermarkTracker offsets,
-            DelayedRequests requests,
-            LogConfirmation confirmation) {
-        this.lock = lock;
-        this.role = role;
-        this.offsets = offsets;
-        this.requests = requests;
-        this.confirmation = confirmation;
-    }
+record RoleChanges(
+        ReentrantLock lock,
+        PartitionRole role,
+        HighWatermarkTracker offsets,
+        DelayedRequests requests,
+        LogConfirmation confirmation) {
 
     /** Takes over a new state of the partition. Appends that wait fail if this broker no longer leads. */
     void change(LeaderAndEpoch next, int minInSyncReplicas) {

@@ -12,18 +12,8 @@ import org.jspecify.annotations.Nullable;
  * Finds the next batch behind a damaged one. The value of a record can contain a complete batch. So a batch with a valid checksum counts only
  * if the damaged header points to it, or another header follows it.
  */
-final class BatchSearch {
+record BatchSearch(BlockReader file, int limit, long endOffset) {
     private static final int CHUNK_BYTES = 64 << 10;
-
-    private final BlockReader file;
-    private final int limit;
-    private final long endOffset;
-
-    BatchSearch(BlockReader file, int limit, long endOffset) {
-        this.file = file;
-        this.limit = limit;
-        this.endOffset = endOffset;
-    }
 
     /** Returns the header at a position, null if the segment ends within it. */
     @Nullable

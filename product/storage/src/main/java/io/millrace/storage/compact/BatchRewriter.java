@@ -20,8 +20,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * that keeps all of its records stays byte for byte. Reads the records twice instead of holding them in memory. Used by one
  * thread.
  */
-final class BatchRewriter {
-    private final RecordRetention rules;
+record BatchRewriter(RecordRetention rules) {
 
     /** The result of the first pass over a batch's records. */
     private static final class Kept {
@@ -31,10 +30,6 @@ final class BatchRewriter {
         private long firstTimestamp;
         private long maxTimestamp = RecordBatch.NO_TIMESTAMP;
         private boolean hasTombstone;
-    }
-
-    BatchRewriter(RecordRetention rules) {
-        this.rules = rules;
     }
 
     /**

@@ -12,12 +12,7 @@ import java.util.List;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
 /** Reads segments for compaction, within the limit of a {@link CleanerThrottle}. Used by one thread. */
-final class CleanerScan {
-    private final CleanerThrottle throttle;
-
-    CleanerScan(CleanerThrottle throttle) {
-        this.throttle = throttle;
-    }
+record CleanerScan(CleanerThrottle throttle) {
 
     /** Receives batches in their order. Returns whether it needs more. */
     interface Visitor {

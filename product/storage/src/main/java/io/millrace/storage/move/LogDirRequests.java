@@ -22,23 +22,10 @@ import org.slf4j.LoggerFactory;
  * Handles requests to move logs and to place new ones. Also continues the moves that the last run did not complete. Safe for any
  * thread.
  */
-public final class LogDirRequests implements AlterLogDirs {
+public record LogDirRequests(
+        LogStoreConfig config, OpenLogDirs directories, LogPlacement placement, OpenLogs logs, LogDirMoves moves)
+        implements AlterLogDirs {
     private static final Logger LOG = LoggerFactory.getLogger(LogDirRequests.class);
-
-    private final LogStoreConfig config;
-    private final OpenLogDirs directories;
-    private final LogPlacement placement;
-    private final OpenLogs logs;
-    private final LogDirMoves moves;
-
-    public LogDirRequests(
-            LogStoreConfig config, OpenLogDirs directories, LogPlacement placement, OpenLogs logs, LogDirMoves moves) {
-        this.config = config;
-        this.directories = directories;
-        this.placement = placement;
-        this.logs = logs;
-        this.moves = moves;
-    }
 
     @Override
     public CompletableFuture<Void> move(TopicIdPartition partition, LogConfig logConfig, Path directory) {

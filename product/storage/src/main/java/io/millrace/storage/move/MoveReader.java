@@ -19,14 +19,8 @@ import org.jspecify.annotations.Nullable;
  * Reads the batches of a log that moves. Includes those before the log's start, so that transactions and producers which began
  * there are the same in the future log. Used by the thread of the moves.
  */
-final class MoveReader {
+record MoveReader(LogState state) {
     private static final int MAX_READ_BYTES = 1 << 20;
-
-    private final LogState state;
-
-    MoveReader(LogState state) {
-        this.state = state;
-    }
 
     /** Returns the base offset of the first segment, or the log's end if there is none. */
     long firstOffset() {

@@ -27,17 +27,9 @@ import java.util.Optional;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
 /** Describes the segments of a log for their upload to an object store. Reads from disk. Safe for any thread. */
-public final class SegmentExport {
+public record SegmentExport(Volume volume, LogState state) {
     /** Smaller ranges are not worth a native buffer. */
     private static final int UNCACHED_BYTES_MIN = 4 << 20;
-
-    private final Volume volume;
-    private final LogState state;
-
-    public SegmentExport(Volume volume, LogState state) {
-        this.volume = volume;
-        this.state = state;
-    }
 
     /** Repeats the read if a segment is deleted meanwhile. */
     private <T> T run(long offset, IoFunction<SegmentList, T> read) {

@@ -18,14 +18,7 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 
 /** Finds records by timestamp. Time indexes lead to the batch, whose records are then read. Safe for any thread. */
-public final class TimestampLookup {
-    private final Volume volume;
-    private final LogState state;
-
-    public TimestampLookup(Volume volume, LogState state) {
-        this.volume = volume;
-        this.state = state;
-    }
+public record TimestampLookup(Volume volume, LogState state) {
 
     public Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset) {
         return run(segments -> firstAtOrAfter(segments, timestampMs, limitOffset));

@@ -25,20 +25,9 @@ import org.slf4j.LoggerFactory;
  * Makes the changes of one AlterConfigs or IncrementalAlterConfigs request. Each resource succeeds or fails
  * independently.
  */
-public final class ConfigChanges {
+public record ConfigChanges(
+        MetadataLog metadata, ChangeSubmitter submitter, RequestContext context, boolean validateOnly) {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigChanges.class);
-
-    private final MetadataLog metadata;
-    private final ChangeSubmitter submitter;
-    private final RequestContext context;
-    private final boolean validateOnly;
-
-    ConfigChanges(MetadataLog metadata, ChangeSubmitter submitter, RequestContext context, boolean validateOnly) {
-        this.submitter = submitter;
-        this.context = context;
-        this.metadata = metadata;
-        this.validateOnly = validateOnly;
-    }
 
     /** A resource as requests name it. */
     record ResourceId(byte type, String name) {

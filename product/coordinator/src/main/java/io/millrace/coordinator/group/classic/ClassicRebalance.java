@@ -34,12 +34,7 @@ import org.apache.kafka.common.protocol.Errors;
  *   -> Stable                the leader has sent the assignment, see {@link SyncGroup}
  * </pre>
  */
-public final class ClassicRebalance {
-    private final GroupConfig config;
-
-    public ClassicRebalance(GroupConfig config) {
-        this.config = config;
-    }
+public record ClassicRebalance(GroupConfig config) {
 
     /** Starts the join phase, or completes the current one if all members have joined. */
     void prepareOrComplete(ClassicGroupUpdate update) {

@@ -38,17 +38,9 @@ import org.jspecify.annotations.Nullable;
  *   known member                         updates its metadata; the group rebalances if that matters
  * </pre>
  */
-public final class JoinGroup {
+public record JoinGroup(GroupConfig config, ClassicRebalance rebalance) {
     /** Session timeout of members that have not got a response yet, and therefore cannot send heartbeats. */
     private static final int NEW_MEMBER_TIMEOUT_MS = 5 * 60 * 1000;
-
-    private final GroupConfig config;
-    private final ClassicRebalance rebalance;
-
-    public JoinGroup(GroupConfig config, ClassicRebalance rebalance) {
-        this.config = config;
-        this.rebalance = rebalance;
-    }
 
     /** @param isNewGroup whether the group does not exist yet; a successful request creates it */
     public void join(ClassicGroupUpdate update, Join command, boolean isNewGroup) {

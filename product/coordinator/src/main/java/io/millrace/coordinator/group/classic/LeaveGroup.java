@@ -16,14 +16,8 @@ import org.jspecify.annotations.Nullable;
  * Serves LeaveGroup, versions 0 to 5. Up to version 2 a request names one member, from version 3 on several. Static
  * members can then be named by their instance ID alone (KIP-345).
  */
-public final class LeaveGroup {
+public record LeaveGroup(ClassicRebalance rebalance) {
     private static final int FIRST_VERSION_WITH_MEMBERS = 3;
-
-    private final ClassicRebalance rebalance;
-
-    public LeaveGroup(ClassicRebalance rebalance) {
-        this.rebalance = rebalance;
-    }
 
     public void leave(ClassicGroupUpdate update, Leave command) {
         LeaveGroupResponseData response =

@@ -30,14 +30,7 @@ import org.apache.kafka.common.requests.OffsetCommitRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Serves OffsetCommit, versions 2 to 10. {@link OffsetRequestValidation} decides whether the client may commit. */
-public final class OffsetCommit {
-    private final GroupConfig config;
-    private final OffsetRequestValidation validation;
-
-    public OffsetCommit(GroupConfig config, OffsetRequestValidation validation) {
-        this.config = config;
-        this.validation = validation;
-    }
+public record OffsetCommit(GroupConfig config, OffsetRequestValidation validation) {
 
     /** A group that does not exist is created when the offsets are replayed. */
     public CoordinatorResult<GroupShardCommand, GroupShardChange> commit(

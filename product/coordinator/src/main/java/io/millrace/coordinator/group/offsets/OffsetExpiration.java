@@ -15,12 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Deletes offsets whose retention time has passed, and groups that have neither offsets nor members (KIP-211). */
-public final class OffsetExpiration {
-    private final GroupConfig config;
-
-    public OffsetExpiration(GroupConfig config) {
-        this.config = config;
-    }
+public record OffsetExpiration(GroupConfig config) {
 
     /**
      * Returns tombstones for all expired offsets and groups of a shard. Offsets that an open transaction can still

@@ -24,16 +24,7 @@ import org.jspecify.annotations.Nullable;
  * return offset -1 without an error. If the client requires stable offsets (KIP-447), an offset that an open
  * transaction can still change returns UNSTABLE_OFFSET_COMMIT.
  */
-public final class OffsetFetch {
-    private final GroupStore store;
-    private final OffsetRequestValidation validation;
-    private final Supplier<ClusterImage> image;
-
-    public OffsetFetch(GroupStore store, OffsetRequestValidation validation, Supplier<ClusterImage> image) {
-        this.image = image;
-        this.store = store;
-        this.validation = validation;
-    }
+public record OffsetFetch(GroupStore store, OffsetRequestValidation validation, Supplier<ClusterImage> image) {
 
     public OffsetFetchResponseGroup fetch(OffsetFetchRequestGroup request, boolean requireStable) {
         String groupId = request.groupId();

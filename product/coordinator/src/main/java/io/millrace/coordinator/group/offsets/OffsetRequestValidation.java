@@ -26,15 +26,9 @@ import org.jspecify.annotations.Nullable;
  * know the current generation or member epoch. Each group type has its own rules. Each method returns NONE if the
  * request is valid.
  */
-public final class OffsetRequestValidation {
+public record OffsetRequestValidation(GroupContextSource contextSource) {
     private static final int FIRST_COMMIT_WITH_MEMBER_EPOCH = 9;
     private static final int FIRST_TXN_COMMIT_WITH_MEMBER_EPOCH = 6;
-
-    private final GroupContextSource contextSource;
-
-    public OffsetRequestValidation(GroupContextSource contextSource) {
-        this.contextSource = contextSource;
-    }
 
     /**
      * Checks an OffsetCommit request. A client that does not use group management sends generation -1 and no member ID.

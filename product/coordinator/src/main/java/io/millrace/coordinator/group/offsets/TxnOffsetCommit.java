@@ -18,14 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Serves TxnOffsetCommit, versions 0 to 6, which the caller has converted to an OffsetCommit request. The offsets take
  * effect with the transaction.
  */
-public final class TxnOffsetCommit {
-    private final OffsetCommit offsetCommit;
-    private final OffsetRequestValidation validation;
-
-    public TxnOffsetCommit(OffsetCommit offsetCommit, OffsetRequestValidation validation) {
-        this.offsetCommit = offsetCommit;
-        this.validation = validation;
-    }
+public record TxnOffsetCommit(OffsetCommit offsetCommit, OffsetRequestValidation validation) {
 
     public CoordinatorResult<GroupShardCommand, GroupShardChange> commit(
             @Nullable Group group, CommitInTransaction command, Timestamps now) {

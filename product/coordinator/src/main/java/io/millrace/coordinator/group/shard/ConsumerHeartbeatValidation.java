@@ -13,19 +13,11 @@ import org.jspecify.annotations.Nullable;
  * Checks a ConsumerGroupHeartbeat request as far as possible without the state of its group, and resolves its regular
  * expression on a background thread. So the thread of the shard need not search all topics.
  */
-public final class ConsumerHeartbeatValidation {
+public record ConsumerHeartbeatValidation(GroupContextSource contextSource, Executor background) {
     private static final int FIRST_VERSION_WITH_CLIENT_MEMBER_ID = 1;
     private static final int JOIN = 0;
     private static final int LEAVE = -1;
     private static final int LEAVE_TEMPORARILY = -2;
-
-    private final GroupContextSource contextSource;
-    private final Executor background;
-
-    public ConsumerHeartbeatValidation(GroupContextSource contextSource, Executor background) {
-        this.contextSource = contextSource;
-        this.background = background;
-    }
 
     /** Returns INVALID_REQUEST or UNSUPPORTED_ASSIGNOR with a message, or null if the request is well-formed. */
     @Nullable

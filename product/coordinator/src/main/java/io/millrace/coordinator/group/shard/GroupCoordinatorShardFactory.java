@@ -16,14 +16,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the shards of the group coordinator, and converts their changes to records and back. */
-final class GroupCoordinatorShardFactory implements CoordinatorShardFactory<GroupShardCommand, GroupShardChange> {
-    private final GroupConfig config;
-    private final GroupContextSource contextSource;
-
-    GroupCoordinatorShardFactory(GroupConfig config, GroupContextSource contextSource) {
-        this.config = config;
-        this.contextSource = contextSource;
-    }
+record GroupCoordinatorShardFactory(GroupConfig config, GroupContextSource contextSource)
+        implements CoordinatorShardFactory<GroupShardCommand, GroupShardChange> {
 
     @Override
     public String name() {

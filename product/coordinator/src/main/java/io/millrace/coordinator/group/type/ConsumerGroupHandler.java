@@ -49,18 +49,9 @@ import org.jspecify.annotations.Nullable;
  * Handles requests and scheduled checks of consumer groups (KIP-848), including requests of members that use the
  * classic protocol. {@link ProtocolMigration} converts groups from one type to the other.
  */
-public final class ConsumerGroupHandler implements GroupTypeHandler {
+public record ConsumerGroupHandler(GroupStore store, GroupContextSource contextSource, ProtocolMigration migration)
+        implements GroupTypeHandler {
     private static final int JOIN = 0;
-
-    private final GroupStore store;
-    private final GroupContextSource contextSource;
-    private final ProtocolMigration migration;
-
-    public ConsumerGroupHandler(GroupStore store, GroupContextSource contextSource, ProtocolMigration migration) {
-        this.store = store;
-        this.contextSource = contextSource;
-        this.migration = migration;
-    }
 
     private ConsumerGroupUpdate newUpdate(ConsumerGroupState group, Timestamps now) {
         return new ConsumerGroupUpdate(now, contextSource.current(), group);

@@ -35,14 +35,7 @@ import org.jspecify.annotations.Nullable;
  * upgraded when the first member with the consumer protocol joins. It is downgraded when the last such member has left
  * and classic members remain.
  */
-public final class ProtocolMigration {
-    private final GroupConfig config;
-    private final ClassicRebalance rebalance;
-
-    public ProtocolMigration(GroupConfig config, ClassicRebalance rebalance) {
-        this.config = config;
-        this.rebalance = rebalance;
-    }
+public record ProtocolMigration(GroupConfig config, ClassicRebalance rebalance) {
 
     /** Checks whether a consumer group can replace this group. Returns null if it can. */
     static @Nullable RequestRejection validateUpgrade(@Nullable Group group, ConsumerGroupConfig consumerConfig) {

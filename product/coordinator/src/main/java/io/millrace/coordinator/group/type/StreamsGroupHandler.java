@@ -32,18 +32,9 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /** Handles requests and scheduled checks of streams groups (KIP-1071). */
-public final class StreamsGroupHandler implements GroupTypeHandler {
+public record StreamsGroupHandler(GroupStore store, GroupContextSource contextSource, StreamsGroupConfig config)
+        implements GroupTypeHandler {
     private static final int JOIN = 0;
-
-    private final GroupStore store;
-    private final GroupContextSource contextSource;
-    private final StreamsGroupConfig config;
-
-    public StreamsGroupHandler(GroupStore store, GroupContextSource contextSource, StreamsGroupConfig config) {
-        this.store = store;
-        this.contextSource = contextSource;
-        this.config = config;
-    }
 
     /** Serves StreamsGroupHeartbeat. A member that joins creates the group, or converts a classic one without members. */
     public CoordinatorResult<GroupShardCommand, GroupShardChange> heartbeat(

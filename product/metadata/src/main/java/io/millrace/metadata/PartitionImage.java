@@ -121,4 +121,11 @@ public record PartitionImage(
             return PartitionChangeBuilder.without(adding, removing);
         }
     }
+
+    /** Whether the replica of a broker may have all committed records. */
+    public boolean mayBeCompleteOn(int brokerId) {
+        return inSync.contains(brokerId)
+                || recovery.eligible().contains(brokerId)
+                || recovery.lastLeader().contains(brokerId);
+    }
 }

@@ -172,6 +172,12 @@ public final class RecordBatchFormat {
         return (int) crc.getValue();
     }
 
+    /** Whether a complete batch with a valid CRC lies between two indexes. */
+    public static boolean isIntact(ByteBuffer buffer, int at, int limit) {
+        int size = limit - at < HEADER_SIZE ? 0 : sizeInBytes(buffer, at);
+        return size >= HEADER_SIZE && size <= limit - at && hasValidCrc(buffer, at);
+    }
+
     /** Whether a whole batch has the CRC that its header states. */
     public static boolean hasValidCrc(ByteBuffer buffer, int at) {
         return computeCrc(buffer, at) == crc(buffer, at);

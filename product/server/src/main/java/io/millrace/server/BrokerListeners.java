@@ -29,6 +29,7 @@ import io.millrace.server.settings.KeyStoreUpdates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -39,7 +40,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
-import javax.net.SocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -170,11 +170,11 @@ final class BrokerListeners implements AutoCloseable {
     }
 
     /** Creates blocking sockets to other brokers. */
-    SocketFactory brokerSockets() {
+    Supplier<Socket> brokerSockets() {
         if (brokerKey != null) {
             return new PlainPeerSockets(brokerKey);
         }
-        return tls == null ? SocketFactory.getDefault() : tls.brokerSockets();
+        return tls == null ? Socket::new : tls.brokerSockets();
     }
 
     /** Authenticates brokers without TLS. Null if the brokers of the cluster use TLS among each other. */

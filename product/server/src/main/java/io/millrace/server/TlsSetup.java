@@ -15,12 +15,13 @@ import io.millrace.security.tls.ClusterIssuedCertificate;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import javax.net.SocketFactory;
+import java.util.function.Supplier;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Sets up TLS for listeners and between brokers. This class is loaded only if a listener uses TLS. */
@@ -51,7 +52,7 @@ final class TlsSetup {
     }
 
     /** Creates blocking sockets to other brokers. */
-    SocketFactory brokerSockets() {
+    Supplier<Socket> brokerSockets() {
         return new TlsPeerSockets(brokers);
     }
 

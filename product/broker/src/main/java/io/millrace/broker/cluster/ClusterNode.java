@@ -154,7 +154,7 @@ public final class ClusterNode implements AutoCloseable {
                 new InetSocketAddress(0),
                 settings.quorum().call(),
                 router.clientSockets(),
-                router.quorumSockets(),
+                router::quorumSocket,
                 (from, to) -> true);
         return new RatisSettings(
                 settings.metaDirectory(), identity, peers, address, settings.quorum(), RatisSettings.Limits.DEFAULTS);

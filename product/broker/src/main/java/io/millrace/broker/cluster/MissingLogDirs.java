@@ -81,7 +81,7 @@ public final class MissingLogDirs {
             throws IOException {
         boolean logged = false;
         while (metadata.image().featureLevel() < FeatureLevel.LOST_REPLICAS
-                && !lost(metadata.image(), stored, partition -> mayLead(partition, brokerId), brokerId)
+                && !lost(metadata.image(), stored, partition -> partition.mayBeCompleteOn(brokerId), brokerId)
                         .isEmpty()) {
             if (!logged) {
                 LOG.warn(
@@ -96,12 +96,6 @@ public final class MissingLogDirs {
                 throw new IOException("Cannot write the cluster metadata", failure.get());
             }
         }
-    }
-
-    private static boolean mayLead(PartitionImage partition, int brokerId) {
-        return partition.inSync().contains(brokerId)
-                || partition.recovery().eligible().contains(brokerId)
-                || partition.recovery().lastLeader().contains(brokerId);
     }
 
     private static List<DirectoryAssignment> lost(

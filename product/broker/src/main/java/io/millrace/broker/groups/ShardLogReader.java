@@ -74,14 +74,8 @@ record ShardLogReader(
 
     private static int intactBatches(ByteBuffer chunk, int bytes) {
         int batchStart = 0;
-        while (bytes - batchStart >= RecordBatchFormat.HEADER_SIZE) {
-            int size = RecordBatchFormat.sizeInBytes(chunk, batchStart);
-            if (size < RecordBatchFormat.HEADER_SIZE
-                    || size > bytes - batchStart
-                    || !RecordBatchFormat.hasValidCrc(chunk, batchStart)) {
-                break;
-            }
-            batchStart += size;
+        while (RecordBatchFormat.isIntact(chunk, batchStart, bytes)) {
+            batchStart += RecordBatchFormat.sizeInBytes(chunk, batchStart);
         }
         return batchStart;
     }

@@ -122,7 +122,7 @@ final class AutomaticMoveCommands {
             List<Integer> original,
             List<Integer> target) {
         List<Integer> removing = without(before.replicas(), target).stream()
-                .filter(id -> original.contains(id) || mayBeComplete(before, id))
+                .filter(id -> original.contains(id) || before.mayBeCompleteOn(id))
                 .sorted()
                 .toList();
         List<Integer> merged = Stream.concat(target.stream(), removing.stream()).toList();
@@ -131,12 +131,6 @@ final class AutomaticMoveCommands {
                         .sorted()
                         .toList();
         change.reassign(merged, new Reassignment(adding, removing));
-    }
-
-    private static boolean mayBeComplete(PartitionImage partition, int brokerId) {
-        return partition.inSync().contains(brokerId)
-                || partition.recovery().eligible().contains(brokerId)
-                || partition.recovery().lastLeader().contains(brokerId);
     }
 
     static Applied recordOutages(ClusterImage image, RecordOutages command) {

@@ -23,11 +23,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -211,7 +214,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         RaftConfiguration configuration = division.getRaftConf();
         return !isLeader()
                 || configuration.getLogEntryIndex() > committedIndex()
-                || PeerIds.of(configuration).contains(peer)
+                || peerIds(configuration).contains(peer)
                 || appenders.sendsTo(peer);
     }
 
@@ -267,7 +270,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         long committed = committedIndex();
         Map<String, PeerPosition> followers = appenders.confirmedPositions(term, committed);
         Map<String, PeerPosition> confirmed = new TreeMap<>();
-        PeerIds.of(division.getRaftConf())
+        peerIds(division.getRaftConf())
                 .forEach(peer -> confirmed.put(peer, followers.getOrDefault(peer, PeerPosition.NONE)));
         confirmed.put(
                 self.toString(),
@@ -389,5 +392,13 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         while (condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
             LockSupport.parkNanos(CLOSE_CHECK.toNanos());
         }
+    }
+
+    /** The ids of all voters and listeners. During a change, both the old and the new ones. */
+    private static Set<String> peerIds(RaftConfiguration configuration) {
+        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                .flatMap(role -> configuration.getAllPeers(role).stream())
+                .map(peer -> peer.getId().toString())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -24,6 +24,7 @@ import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -43,8 +44,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
-import javax.net.ServerSocketFactory;
-import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
@@ -122,8 +121,8 @@ public final class TestQuorum implements AutoCloseable {
                 RatisSettings.peerId(identity),
                 address,
                 timing.call(),
-                SocketFactory.getDefault(),
-                ServerSocketFactory.getDefault(),
+                Socket::new,
+                ServerSocket::new,
                 this::passes);
         return new RatisSettings(metaDirectory(broker), identity, peers, "127.0.0.1:" + port, timing, limits);
     }

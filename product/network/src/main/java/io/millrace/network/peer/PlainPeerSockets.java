@@ -8,12 +8,13 @@ import java.net.SocketAddress;
 import java.nio.ByteBuffer;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /**
  * Creates blocking sockets without TLS to other brokers. They prove that they belong to a broker if this one has the key.
  * Safe for any thread.
  */
-public final class PlainPeerSockets extends PeerSockets {
+public final class PlainPeerSockets implements Supplier<Socket> {
     private final BrokerKey key;
     /** Addresses that have refused a proof. The next connection is made without one: the broker may be an older version. */
     private final Set<SocketAddress> withoutProof = ConcurrentHashMap.newKeySet();
@@ -23,15 +24,11 @@ public final class PlainPeerSockets extends PeerSockets {
     }
 
     @Override
-    public Socket createSocket() {
+    public Socket get() {
         return new AuthenticatingSocket();
     }
 
     private final class AuthenticatingSocket extends Socket {
-        @Override
-        public void connect(SocketAddress address) throws IOException {
-            connect(address, 0);
-        }
 
         @Override
         public void connect(SocketAddress address, int timeoutMs) throws IOException {

@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
 import java.util.Objects;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.jspecify.annotations.Nullable;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Creates blocking TLS sockets to other brokers. A socket is connected when both ends have proved to each other that
  * they know the cluster key. Safe for any thread.
  */
-public final class TlsPeerSockets extends PeerSockets {
+public final class TlsPeerSockets implements Supplier<Socket> {
     private final BrokerTls tls;
 
     public TlsPeerSockets(BrokerTls tls) {
@@ -28,18 +29,13 @@ public final class TlsPeerSockets extends PeerSockets {
 
     /** Creates an unconnected socket. */
     @Override
-    public Socket createSocket() {
+    public Socket get() {
         return new AuthenticatedSocket();
     }
 
     private final class AuthenticatedSocket extends Socket {
         private final Socket plain = new Socket();
         private volatile @Nullable SSLSocket encrypted;
-
-        @Override
-        public void connect(SocketAddress address) throws IOException {
-            connect(address, 0);
-        }
 
         @Override
         public void connect(SocketAddress address, int timeoutMs) throws IOException {

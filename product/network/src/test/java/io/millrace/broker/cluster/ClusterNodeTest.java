@@ -32,6 +32,7 @@ import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -43,7 +44,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import javax.net.SocketFactory;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
@@ -64,7 +64,7 @@ class ClusterNodeTest {
     @TempDir
     private Path directory;
 
-    private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault(), null);
+    private final PeerConnectionRouter router = new PeerConnectionRouter(Socket::new, null);
     private final NetworkServer server =
             new NetworkServer(NetworkConfig.DEFAULTS, router, new BlockingPool("request", BlockingPool.MANY_TASKS));
     private String address = "";
@@ -147,7 +147,7 @@ class ClusterNodeTest {
     private JoinClient client(Uuid cluster, boolean joins) {
         AdmitBroker broker =
                 new AdmitBroker(AdmitBroker.ANY_ID, OTHER_DIRECTORY, address, null, FeatureLevelRange.KNOWN);
-        return new JoinClient(SocketFactory.getDefault(), List.of(address), new JoinRequest(cluster, joins, broker), 0);
+        return new JoinClient(Socket::new, List.of(address), new JoinRequest(cluster, joins, broker), 0);
     }
 
     /** The broker's own admission is refused while another broker is registered with its directory. */
@@ -202,7 +202,7 @@ class ClusterNodeTest {
     @Test
     void newMemberReportsReplicasWithoutLogAsLost() throws Exception {
         ClusterNode first = startStandalone();
-        PeerConnectionRouter secondRouter = new PeerConnectionRouter(SocketFactory.getDefault(), null);
+        PeerConnectionRouter secondRouter = new PeerConnectionRouter(Socket::new, null);
         try (NetworkServer secondServer = new NetworkServer(
                 NetworkConfig.DEFAULTS, secondRouter, new BlockingPool("request", BlockingPool.MANY_TASKS))) {
             int port = secondServer
@@ -231,8 +231,8 @@ class ClusterNodeTest {
             assertThat(obstacle.resolve("full").toFile().mkdirs()).isTrue();
             return new Admitted(new Uuid(6, 6), 3);
         });
-        ClusterBootstrap bootstrap = new ClusterBootstrap(
-                settings, new PeerConnectionRouter(SocketFactory.getDefault(), null), "127.0.0.1:1");
+        ClusterBootstrap bootstrap =
+                new ClusterBootstrap(settings, new PeerConnectionRouter(Socket::new, null), "127.0.0.1:1");
         assertThatThrownBy(bootstrap::join).isInstanceOf(IOException.class);
         assertThat(NodeIdentity.isMember(settings.metaDirectory())).isFalse();
         Files.delete(obstacle.resolve("full"));
@@ -252,8 +252,7 @@ class ClusterNodeTest {
             received.complete(request);
             return new Admitted(request.cluster(), request.broker().id());
         });
-        new ClusterBootstrap(settings, new PeerConnectionRouter(SocketFactory.getDefault(), null), "127.0.0.1:1")
-                .join();
+        new ClusterBootstrap(settings, new PeerConnectionRouter(Socket::new, null), "127.0.0.1:1").join();
         assertThat(received.resultNow().cluster()).isEqualTo(new Uuid(6, 6));
         assertThat(received.resultNow().broker().id()).isEqualTo(4);
     }

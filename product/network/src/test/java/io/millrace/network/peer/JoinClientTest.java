@@ -21,11 +21,11 @@ import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -38,7 +38,7 @@ class JoinClientTest {
     private static final long METADATA_VERSION = 9;
     private static final Admitted ADMITTED = new Admitted(new Uuid(6, 7), 8);
 
-    private final PeerConnectionRouter router = new PeerConnectionRouter(SocketFactory.getDefault(), null);
+    private final PeerConnectionRouter router = new PeerConnectionRouter(Socket::new, null);
     private final Deque<JoinResponse> responses = new ArrayDeque<>();
     private final List<JoinRequest> received = new ArrayList<>();
     private final NetworkServer server =
@@ -62,7 +62,7 @@ class JoinClientTest {
     }
 
     private JoinClient client() {
-        return new JoinClient(SocketFactory.getDefault(), List.of(address), REQUEST, METADATA_VERSION);
+        return new JoinClient(Socket::new, List.of(address), REQUEST, METADATA_VERSION);
     }
 
     @Test

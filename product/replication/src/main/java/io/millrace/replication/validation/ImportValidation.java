@@ -55,13 +55,9 @@ public final class ImportValidation {
     }
 
     private static boolean isIntact(ByteBuffer batches, int at) {
-        int remaining = batches.limit() - at;
-        int size = remaining < RecordBatchFormat.HEADER_SIZE ? 0 : RecordBatchFormat.sizeInBytes(batches, at);
-        return size >= RecordBatchFormat.HEADER_SIZE
-                && size <= remaining
+        return RecordBatchFormat.isIntact(batches, at, batches.limit())
                 && RecordBatchFormat.magic(batches, at) == RecordBatchFormat.MAGIC_V2
-                && RecordBatchFormat.compressionId(batches, at) <= CompressionType.ZSTD.id
-                && RecordBatchFormat.hasValidCrc(batches, at);
+                && RecordBatchFormat.compressionId(batches, at) <= CompressionType.ZSTD.id;
     }
 
     private static @Nullable String problem(

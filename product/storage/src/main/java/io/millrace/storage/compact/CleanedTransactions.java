@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Set;
 import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -108,7 +109,11 @@ final class CleanedTransactions {
 
     /** Returns the type of a control batch, null for one without a record. */
     static @Nullable ControlRecordType markerType(ByteBuffer batch) {
-        return RecordBatchFormat.recordCount(batch, 0) == 0 ? null : ControlBatches.type(batch);
+        if (RecordBatchFormat.recordCount(batch, 0) == 0) {
+            return null;
+        }
+        var records = MemoryRecords.readableRecords(batch.duplicate()).firstBatch();
+        return ControlRecordType.parse(records.iterator().next().key());
     }
 
     /**

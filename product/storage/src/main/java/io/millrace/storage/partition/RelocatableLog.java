@@ -17,6 +17,7 @@ import io.millrace.storage.log.DamageReports;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.read.SegmentExport;
+import io.millrace.storage.read.TimestampLookup;
 import io.millrace.storage.recovery.IncompleteProducers;
 import io.millrace.storage.verification.LogProducer;
 import io.millrace.storage.verification.Verifications;
@@ -301,12 +302,13 @@ public final class RelocatableLog implements PartitionLog {
 
     @Override
     public Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset) {
-        return read(seen -> seen.log.firstAtOrAfter(timestampMs, limitOffset));
+        return read(seen ->
+                new TimestampLookup(seen.log.volume(), seen.log.state()).firstAtOrAfter(timestampMs, limitOffset));
     }
 
     @Override
     public Optional<TimestampedOffset> maxTimestamp(long limitOffset) {
-        return read(seen -> seen.log.maxTimestamp(limitOffset));
+        return read(seen -> new TimestampLookup(seen.log.volume(), seen.log.state()).maxTimestamp(limitOffset));
     }
 
     @Override

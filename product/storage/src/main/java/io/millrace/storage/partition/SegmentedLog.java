@@ -7,7 +7,6 @@ import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog.EpochEnd;
-import io.millrace.storage.PartitionLog.TimestampedOffset;
 import io.millrace.storage.append.AppendTask;
 import io.millrace.storage.append.LogDirWorkers;
 import io.millrace.storage.append.LogQuery;
@@ -21,7 +20,6 @@ import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.producer.LastRecord;
 import io.millrace.storage.read.LogReader;
-import io.millrace.storage.read.TimestampLookup;
 import io.millrace.storage.recovery.LogLoader;
 import io.millrace.storage.recovery.RecoveredLog;
 import io.millrace.storage.segment.Segment;
@@ -46,7 +44,6 @@ public final class SegmentedLog {
     private final LogFlush flush;
     private final LogWriter writer;
     private final LogReader reader;
-    private final TimestampLookup timestamps;
     private volatile @Nullable Progress checkpointed;
 
     /** The part of a log's state that a checkpoint records and that changes with every append. */
@@ -58,7 +55,6 @@ public final class SegmentedLog {
         this.flush = flush;
         this.writer = writer;
         this.reader = new LogReader(directory.volume(), state);
-        this.timestamps = new TimestampLookup(directory.volume(), state);
     }
 
     /** Opens a log without files, whose first record will have the given offset. */
@@ -213,14 +209,6 @@ public final class SegmentedLog {
 
     LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch) {
         return reader.read(offset, maxBytes, reader.locate(limit), atLeastOneBatch);
-    }
-
-    Optional<TimestampedOffset> firstAtOrAfter(long timestampMs, long limitOffset) {
-        return timestamps.firstAtOrAfter(timestampMs, limitOffset);
-    }
-
-    Optional<TimestampedOffset> maxTimestamp(long limitOffset) {
-        return timestamps.maxTimestamp(limitOffset);
     }
 
     Optional<EpochEnd> endOf(int leaderEpoch, int currentLeaderEpoch) {

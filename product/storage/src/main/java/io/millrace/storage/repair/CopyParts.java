@@ -25,15 +25,12 @@ record CopyParts(SegmentedLog log, LogRepairs.Source source) {
         long nextOffset = 0;
         int at = bytes.position();
         while (at < bytes.limit()) {
-            int size =
-                    bytes.limit() - at < RecordBatchFormat.HEADER_SIZE ? 0 : RecordBatchFormat.sizeInBytes(bytes, at);
-            if (size < RecordBatchFormat.HEADER_SIZE
-                    || size > bytes.limit() - at
+            if (!RecordBatchFormat.isIntact(bytes, at, bytes.limit())
                     || RecordBatchFormat.magic(bytes, at) != RecordBatchFormat.MAGIC_V2
-                    || RecordBatchFormat.baseOffset(bytes, at) < nextOffset
-                    || !RecordBatchFormat.hasValidCrc(bytes, at)) {
+                    || RecordBatchFormat.baseOffset(bytes, at) < nextOffset) {
                 throw new CorruptRecordException("the batch at byte " + at + " of the copy is damaged");
             }
+            int size = RecordBatchFormat.sizeInBytes(bytes, at);
             batches.add(bytes.slice(at, size));
             nextOffset = RecordBatchFormat.lastOffset(bytes, at) + 1;
             at += size;

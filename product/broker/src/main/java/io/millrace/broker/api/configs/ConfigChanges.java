@@ -9,10 +9,10 @@ import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.KeysWithoutEffect;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -54,22 +54,11 @@ public record ConfigChanges(
 
     /** Returns the results in the order of the changes. */
     CompletableFuture<List<ResourceResult>> apply(List<ResourceChange> changes) {
-        Set<ResourceId> duplicates = duplicates(changes);
+        var counts = changes.stream().collect(Collectors.groupingBy(ResourceChange::id, Collectors.counting()));
         return Futures.collect(changes.stream()
-                .map(change -> (duplicates.contains(change.id()) ? duplicateError() : apply(change))
+                .map(change -> (counts.getOrDefault(change.id(), 0L) > 1 ? duplicateError() : apply(change))
                         .thenApply(error -> new ResourceResult(change.id(), error)))
                 .toList());
-    }
-
-    private static Set<ResourceId> duplicates(List<ResourceChange> changes) {
-        Set<ResourceId> seen = new HashSet<>();
-        Set<ResourceId> duplicates = new HashSet<>();
-        for (ResourceChange change : changes) {
-            if (!seen.add(change.id())) {
-                duplicates.add(change.id());
-            }
-        }
-        return duplicates;
     }
 
     private static CompletableFuture<ApiError> duplicateError() {

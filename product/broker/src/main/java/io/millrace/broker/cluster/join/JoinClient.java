@@ -16,7 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import javax.net.SocketFactory;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,7 @@ public final class JoinClient {
 
     private static final long RETRY_MS = 300;
 
-    private final SocketFactory sockets;
+    private final Supplier<Socket> sockets;
     private final List<String> addresses;
     private final JoinRequest request;
     private final long metadataVersion;
@@ -43,7 +43,7 @@ public final class JoinClient {
      * @param addresses HOST:PORT of the brokers to ask
      * @param metadataVersion version of this broker's cluster metadata; 0 if it has none
      */
-    public JoinClient(SocketFactory sockets, List<String> addresses, JoinRequest request, long metadataVersion) {
+    public JoinClient(Supplier<Socket> sockets, List<String> addresses, JoinRequest request, long metadataVersion) {
         this.sockets = sockets;
         this.addresses = addresses;
         this.request = request;
@@ -122,7 +122,7 @@ public final class JoinClient {
     }
 
     private JoinResponse send(String address) {
-        try (Socket socket = sockets.createSocket()) {
+        try (Socket socket = sockets.get()) {
             socket.connect(resolve(address), CONNECT_MS_MAX);
             socket.setSoTimeout(RESPONSE_MS_MAX);
             request.write(new DataOutputStream(new BufferedOutputStream(socket.getOutputStream())));

@@ -5,15 +5,13 @@ import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import javax.net.ServerSocketFactory;
-import javax.net.SocketFactory;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +26,7 @@ public final class PeerConnectionRouter implements PeerConnections {
     /** Further connections are closed. Brokers repeat their requests. */
     private static final int HANDLED_MAX = 64;
 
-    private final SocketFactory clientSockets;
+    private final Supplier<Socket> clientSockets;
     private final @Nullable BrokerKey key;
     private final AtomicInteger handled = new AtomicInteger();
     /** Null while this broker has no metadata quorum. */
@@ -42,7 +40,7 @@ public final class PeerConnectionRouter implements PeerConnections {
      * @param clientSockets connects to the routers of other brokers: with TLS if they use it, as this one
      * @param key authenticates brokers without TLS; null if they use TLS among each other
      */
-    public PeerConnectionRouter(SocketFactory clientSockets, @Nullable BrokerKey key) {
+    public PeerConnectionRouter(Supplier<Socket> clientSockets, @Nullable BrokerKey key) {
         this.clientSockets = clientSockets;
         this.key = key;
     }
@@ -52,7 +50,7 @@ public final class PeerConnectionRouter implements PeerConnections {
         return key;
     }
 
-    public SocketFactory clientSockets() {
+    public Supplier<Socket> clientSockets() {
         return clientSockets;
     }
 
@@ -84,30 +82,10 @@ public final class PeerConnectionRouter implements PeerConnections {
         joinRequests = handler;
     }
 
-    /** Creates the server sockets of the metadata quorum. They accept its connections from this router. */
-    public ServerSocketFactory quorumSockets() {
-        return new ServerSocketFactory() {
-            @Override
-            public ServerSocket createServerSocket() throws IOException {
-                expectQuorum();
-                return Objects.requireNonNull(quorum);
-            }
-
-            @Override
-            public ServerSocket createServerSocket(int port) throws IOException {
-                return createServerSocket();
-            }
-
-            @Override
-            public ServerSocket createServerSocket(int port, int backlog) throws IOException {
-                return createServerSocket();
-            }
-
-            @Override
-            public ServerSocket createServerSocket(int port, int backlog, InetAddress address) throws IOException {
-                return createServerSocket();
-            }
-        };
+    /** Opens the server socket of the metadata quorum. It accepts its connections from this router. */
+    public ServerSocket quorumSocket() throws IOException {
+        expectQuorum();
+        return Objects.requireNonNull(quorum);
     }
 
     @Override

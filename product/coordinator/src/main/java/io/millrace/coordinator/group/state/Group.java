@@ -19,7 +19,9 @@ public sealed interface Group permits ClassicGroup, ConsumerGroup, ShareGroup, S
     boolean isEmpty();
 
     /** Whether the group has no members and expects none to return. Such a group is deleted when it has no offsets. */
-    boolean isUnused();
+    default boolean isUnused() {
+        return isEmpty();
+    }
 
     /** The tombstones that delete the group from the log. They do not delete its offsets. */
     List<GroupRecord> tombstones();

@@ -18,11 +18,6 @@ public record StreamsGroup(StreamsGroupState state) implements Group {
     }
 
     @Override
-    public boolean isUnused() {
-        return state.isEmpty();
-    }
-
-    @Override
     public List<GroupRecord> tombstones() {
         return List.copyOf(state.tombstones());
     }

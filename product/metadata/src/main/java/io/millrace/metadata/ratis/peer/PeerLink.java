@@ -186,7 +186,7 @@ final class PeerLink {
     }
 
     private PeerRequests open(String target) throws IOException {
-        Socket socket = settings.clientSockets().createSocket();
+        Socket socket = settings.clientSockets().get();
         try {
             int timeoutMs = Math.toIntExact(settings.connectTimeout().toMillis());
             connect(socket, resolve(target), timeoutMs);

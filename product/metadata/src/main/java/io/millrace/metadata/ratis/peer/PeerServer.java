@@ -37,7 +37,7 @@ final class PeerServer {
     }
 
     InetSocketAddress listen() throws IOException {
-        ServerSocket server = settings.serverSockets().createServerSocket();
+        ServerSocket server = settings.serverSockets().get();
         try {
             server.setReuseAddress(true);
             server.bind(settings.listen());

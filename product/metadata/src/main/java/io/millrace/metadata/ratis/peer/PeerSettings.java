@@ -1,9 +1,11 @@
 package io.millrace.metadata.ratis.peer;
 
+import io.millrace.system.IoSupplier;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.time.Duration;
-import javax.net.ServerSocketFactory;
-import javax.net.SocketFactory;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -13,7 +15,7 @@ import org.apache.kafka.common.Uuid;
  * @param self id of this peer
  * @param listen address to listen at. Port 0 chooses a free port
  * @param connectTimeout for connecting and the handshake together
- * @param clientSockets plain or TLS
+ * @param clientSockets creates unconnected sockets, plain or TLS
  * @param serverSockets plain or TLS
  */
 public record PeerSettings(
@@ -21,8 +23,8 @@ public record PeerSettings(
         String self,
         InetSocketAddress listen,
         Duration connectTimeout,
-        SocketFactory clientSockets,
-        ServerSocketFactory serverSockets,
+        Supplier<Socket> clientSockets,
+        IoSupplier<ServerSocket> serverSockets,
         FrameFilter filter) {
 
     /** Drops frames between two peers. Tests use it to partition the network; otherwise all frames pass. */

@@ -23,8 +23,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import javax.net.ServerSocketFactory;
-import javax.net.SocketFactory;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -80,14 +78,7 @@ class PeerNetworkTest {
     private PeerNetwork network(Uuid cluster, String self, PositionCheck positions) {
         InetSocketAddress any = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         PeerNetwork network = new PeerNetwork(
-                new PeerSettings(
-                        cluster,
-                        self,
-                        any,
-                        TIMEOUT,
-                        SocketFactory.getDefault(),
-                        ServerSocketFactory.getDefault(),
-                        (_, _) -> true),
+                new PeerSettings(cluster, self, any, TIMEOUT, Socket::new, ServerSocket::new, (_, _) -> true),
                 positions,
                 handler);
         networks.add(network);

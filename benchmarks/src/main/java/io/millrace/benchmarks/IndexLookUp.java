@@ -8,6 +8,7 @@ import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.io.IOException;
 import java.util.Optional;
@@ -55,7 +56,7 @@ public class IndexLookUp {
     public void writeLog() throws IOException {
         TemporaryDirectory directory = new TemporaryDirectory();
         temporary = directory;
-        LogStore opened = LogDirectories.open(LogStoreConfig.of(directory.path()));
+        LogStore opened = LogDirectories.open(LogStoreConfig.of(directory.path()), PreviousLogDirs.NONE);
         store = opened;
         PartitionLog written = opened.open(new TopicIdPartition(Uuid.randomUuid(), 0, "t"), LogConfig.DEFAULTS)
                 .join();

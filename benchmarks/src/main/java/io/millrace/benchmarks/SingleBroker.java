@@ -10,6 +10,8 @@ import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.local.LocalMetadataLog;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationConfig;
@@ -22,6 +24,7 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -44,7 +47,7 @@ final class SingleBroker implements AutoCloseable {
     private final TemporaryDirectory temporary = new TemporaryDirectory();
     private final MetadataLog metadata = LocalMetadataLog.open(temporary.path().resolve("meta"));
     private final LogStore logs =
-            LogDirectories.open(LogStoreConfig.of(temporary.path().resolve("data")));
+            LogDirectories.open(LogStoreConfig.of(temporary.path().resolve("data")), PreviousLogDirs.NONE);
     private final Replicas replicas = new Replicas(0, logs, (image, topic) -> TopicSettings.DEFAULTS);
     private final ScheduledExecutorService loop = Executors.newSingleThreadScheduledExecutor();
     private final Uuid topicId = Uuid.randomUuid();
@@ -89,7 +92,11 @@ final class SingleBroker implements AutoCloseable {
                 System::nanoTime,
                 metadata);
         Replication replication = new Replication(replicas, environment, ReplicationConfig.DEFAULTS);
-        return new FetchHandler(replication, new FetchSessions(1000), metadata::image, 50 << 20);
+        return new FetchHandler(
+                replication,
+                new FetchSessions(1000, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                metadata::image,
+                50 << 20);
     }
 
     RequestContext context(short version) {

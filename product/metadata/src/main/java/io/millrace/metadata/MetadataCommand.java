@@ -179,11 +179,7 @@ public sealed interface MetadataCommand {
      * @param pins as in {@link AlterReassignments}
      */
     record CreatePartitions(Uuid topicId, int firstNew, List<List<Integer>> assignment, boolean pins)
-            implements MetadataCommand {
-        public CreatePartitions(Uuid topicId, int firstNew, List<List<Integer>> assignment) {
-            this(topicId, firstNew, assignment, false);
-        }
-    }
+            implements MetadataCommand {}
 
     /** Changes the dynamic configuration of several resources. If one change is refused, none is applied. */
     record ChangeConfigs(List<ConfigChange> changes) implements MetadataCommand {}

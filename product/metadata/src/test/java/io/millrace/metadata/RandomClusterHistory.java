@@ -183,7 +183,7 @@ final class RandomClusterHistory {
             int existing = topic.partitions().size();
             int factor = topic.partitions().getFirst().targetReplicas().size();
             if (existing < 4) {
-                apply(new CreatePartitions(topic.id(), existing, List.of(replicas(factor))));
+                apply(new CreatePartitions(topic.id(), existing, List.of(replicas(factor)), false));
             }
         } else if (image.topics().size() < MAX_TOPICS) {
             createTopic();

@@ -147,7 +147,7 @@ public final class RandomCommands {
     private MetadataCommand createPartitions(ClusterImage image) {
         Uuid id = someTopic(image);
         int existing = image.topic(id).map(topic -> topic.partitions().size()).orElse(1);
-        return new CreatePartitions(id, existing, List.of(List.of(random.nextInt(3))));
+        return new CreatePartitions(id, existing, List.of(List.of(random.nextInt(3))), false);
     }
 
     private MetadataCommand changeConfigs(ClusterImage image) {

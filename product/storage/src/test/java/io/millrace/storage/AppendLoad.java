@@ -29,7 +29,7 @@ final class AppendLoad {
         int maxPending = Integer.parseInt(args[4]);
         long appends = Long.parseLong(args[5]);
         LogConfig config = disk ? LogConfig.DEFAULTS : TestConfigs.memory();
-        try (LogStore store = LogDirectories.open(LogStoreConfig.of(directory))) {
+        try (LogStore store = LogDirectories.open(LogStoreConfig.of(directory), PreviousLogDirs.NONE)) {
             Load load = new Load(store, config, partitions, maxPending);
             load.run(bytes, appends / 10);
             long cpu = cpuNanos();

@@ -19,13 +19,13 @@ final class RestartLoad {
         Path directory = Files.createTempDirectory(Path.of(args[0]), "restart-load");
         LogConfig config = args[1].equals("disk") ? LogConfig.DEFAULTS : TestConfigs.memory();
         int partitions = Integer.parseInt(args[2]);
-        LogStore store = LogDirectories.open(LogStoreConfig.of(directory));
+        LogStore store = LogDirectories.open(LogStoreConfig.of(directory), PreviousLogDirs.NONE);
         timed("open all, new", () -> openAll(store, partitions, config));
         timed("one append each", () -> appendToAll(store, partitions, config));
         timed("clean stop", store::close);
         for (int i = 0; i < 2; i++) {
             List<LogStore> again = new ArrayList<>();
-            timed("start", () -> again.add(LogDirectories.open(LogStoreConfig.of(directory))));
+            timed("start", () -> again.add(LogDirectories.open(LogStoreConfig.of(directory), PreviousLogDirs.NONE)));
             timed("list all", () -> again.getFirst().stored());
             timed("open all", () -> openAll(again.getFirst(), partitions, config));
             timed("clean stop", again.getFirst()::close);

@@ -27,7 +27,7 @@ public final class TestStore implements AutoCloseable {
 
     public TestStore(LogStoreConfig config) {
         try {
-            store = (DiskLogStore) LogDirectories.open(config);
+            store = (DiskLogStore) LogDirectories.open(config, PreviousLogDirs.NONE);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -19,6 +19,7 @@ import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.store.LogDirectories;
 import io.millrace.system.BlockingPool;
@@ -70,7 +71,7 @@ public final class BrokerFixture implements AutoCloseable {
 
     public BrokerFixture(Path directory) throws IOException {
         cluster = TestCluster.start(directory.resolve("meta"));
-        logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data")));
+        logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data")), PreviousLogDirs.NONE);
         replicas = new Replicas(0, logs, (image, topic) -> {
             Map<String, String> configs = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
             return settings(configs);

@@ -153,7 +153,7 @@ class GroupCoordinatorElectionsTest {
         AtomicInteger memberEpoch = new AtomicInteger();
         await().untilAsserted(() -> assertThat(assignedPartitions(memberEpoch)).containsExactly(0));
 
-        broker.cluster.apply(new CreatePartitions(id, 1, List.of(List.of(0))));
+        broker.cluster.apply(new CreatePartitions(id, 1, List.of(List.of(0)), false));
         await().untilAsserted(() -> assertThat(assignedPartitions(memberEpoch)).containsExactly(0, 1));
     }
 

@@ -13,6 +13,7 @@ import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.nio.file.Path;
 import java.util.Map;
@@ -33,7 +34,7 @@ class ReplicaLoadMeterTest {
             broker.produce("t", 1, "value");
             image = broker.cluster.metadata.image();
         }
-        try (LogStore logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data")))) {
+        try (LogStore logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data")), PreviousLogDirs.NONE)) {
             Replicas replicas = new Replicas(0, logs, (_, _) -> TopicSettings.DEFAULTS);
             replicas.changed(ClusterImage.EMPTY, image, ImageDelta.between(ClusterImage.EMPTY, image));
             AtomicLong nanos = new AtomicLong();

@@ -80,7 +80,7 @@ class BrokerMemoryTest {
 
             assertThat(results).map(CompletableFuture::join).containsOnly(Errors.NONE, Errors.POLICY_VIOLATION);
             assertThat(cluster.metadata.image().topics()).hasSizeBetween(15, 40);
-            assertThat(submit(memory, new CreatePartitions(first, 1, Collections.nCopies(40, List.of(0))))
+            assertThat(submit(memory, new CreatePartitions(first, 1, Collections.nCopies(40, List.of(0)), false))
                             .join())
                     .isEqualTo(Errors.POLICY_VIOLATION);
             assertThat(submit(memory, topic("first")).join()).isEqualTo(Errors.TOPIC_ALREADY_EXISTS);

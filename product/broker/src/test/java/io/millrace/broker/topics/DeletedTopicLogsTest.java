@@ -25,6 +25,7 @@ import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -78,7 +79,7 @@ class DeletedTopicLogsTest {
     }
 
     private void start() throws IOException {
-        logs = LogDirectories.open(LogStoreConfig.of(data));
+        logs = LogDirectories.open(LogStoreConfig.of(data), PreviousLogDirs.NONE);
         replicas = new Replicas(0, logs, (_, _) -> TopicSettings.DEFAULTS);
         published = ClusterImage.EMPTY;
         publish();

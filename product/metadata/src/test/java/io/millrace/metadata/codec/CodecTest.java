@@ -131,7 +131,7 @@ class CodecTest {
                                 + "0000000161" + "00000002c3a4" + "0000000162" + "00000000"),
                 Arguments.of(new DeleteTopic(ID), "0401" + ID_BYTES),
                 Arguments.of(
-                        new CreatePartitions(ID, 4, List.of(List.of(7))),
+                        new CreatePartitions(ID, 4, List.of(List.of(7)), false),
                         "0501" + ID_BYTES + "00000004" + "00000001" + "00000001" + "00000007"),
                 Arguments.of(
                         new ChangeConfigs(List.of(new ConfigChange(

@@ -154,12 +154,14 @@ class CommandProcessorTest {
     @Test
     void appendsNewPartitions() {
         ClusterImage before = apply(oneBroker, topic("t", List.of(List.of(0))));
-        ClusterImage after = apply(before, new CreatePartitions(TOPIC, 1, List.of(List.of(0), List.of(0))));
+        ClusterImage after = apply(before, new CreatePartitions(TOPIC, 1, List.of(List.of(0), List.of(0)), false));
         assertThat(after.topic("t").orElseThrow().partitions()).hasSize(3);
-        assertRefused(after, new CreatePartitions(TOPIC, 1, List.of(List.of(0))), Errors.INVALID_PARTITIONS);
-        assertRefused(after, new CreatePartitions(TOPIC, 3, List.of()), Errors.INVALID_PARTITIONS);
-        assertRefused(after, new CreatePartitions(TOPIC, 3, List.of(List.of(4))), Errors.INVALID_REPLICA_ASSIGNMENT);
-        assertRefused(after, new CreatePartitions(new Uuid(8, 8), 1, List.of(List.of(0))), Errors.UNKNOWN_TOPIC_ID);
+        assertRefused(after, new CreatePartitions(TOPIC, 1, List.of(List.of(0)), false), Errors.INVALID_PARTITIONS);
+        assertRefused(after, new CreatePartitions(TOPIC, 3, List.of(), false), Errors.INVALID_PARTITIONS);
+        assertRefused(
+                after, new CreatePartitions(TOPIC, 3, List.of(List.of(4)), false), Errors.INVALID_REPLICA_ASSIGNMENT);
+        assertRefused(
+                after, new CreatePartitions(new Uuid(8, 8), 1, List.of(List.of(0)), false), Errors.UNKNOWN_TOPIC_ID);
     }
 
     @Test

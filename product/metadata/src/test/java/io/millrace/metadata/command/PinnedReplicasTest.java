@@ -66,7 +66,8 @@ class PinnedReplicasTest {
         List<ReplicaTarget> targets =
                 List.of(new ReplicaTarget("t", 0, null), target(1, 1), target(2, 9), target(3, 0), target(4, 1));
         assertThat(apply(new AlterReassignments(targets, false, true))).isEqualTo("1,3-4");
-        assertThat(apply(new CreatePartitions(TOPIC, 6, List.of(List.of(1))))).isEqualTo("1,3-4");
+        assertThat(apply(new CreatePartitions(TOPIC, 6, List.of(List.of(1)), false)))
+                .isEqualTo("1,3-4");
         assertThat(apply(new CreatePartitions(TOPIC, 7, List.of(List.of(1), List.of(1)), true)))
                 .isEqualTo("1,3-4,7-8");
     }

@@ -362,7 +362,7 @@ class AutomaticRepairTest {
 
         cluster.start(2);
         cluster.catchUp(1);
-        cluster.apply(new CreatePartitions(new Uuid(2, 2), 2, List.of(List.of(0, 1))));
+        cluster.apply(new CreatePartitions(new Uuid(2, 2), 2, List.of(List.of(0, 1)), false));
         assertThat(cluster.partitions()).extracting(PartitionImage::leader).containsExactly(1, 2, 1);
 
         cluster.apply(new SetMaintenance(0, false, 0));

@@ -22,11 +22,6 @@ public final class LogDirectories {
      * @throws DirectoryInUseException if another broker uses one of them
      * @throws IOException if none can be read and written
      */
-    public static LogStore open(LogStoreConfig config) throws IOException {
-        return open(config, PreviousLogDirs.NONE);
-    }
-
-    /** As {@link #open(LogStoreConfig)}, for a broker that ran before. */
     public static LogStore open(LogStoreConfig config, PreviousLogDirs previous) throws IOException {
         return DiskLogStore.open(config, new FileDisk(), new ThreadWorkers("log"), previous);
     }

@@ -57,7 +57,7 @@ class DiskLogStoreTest {
     void rejectsADirectoryInUse() {
         try (TestStore first = new TestStore(data)) {
             assertThat(first.store().directories()).hasSize(1);
-            assertThatThrownBy(() -> LogDirectories.open(LogStoreConfig.of(data)))
+            assertThatThrownBy(() -> LogDirectories.open(LogStoreConfig.of(data), PreviousLogDirs.NONE))
                     .isInstanceOf(DirectoryInUseException.class)
                     .hasMessageContaining(data.toString())
                     .hasMessageContaining("in use");

@@ -2,7 +2,6 @@ package io.millrace.broker.api.records;
 
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateBudget.Priority;
-import io.millrace.protocol.state.StateKind;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +32,6 @@ public final class FetchSessions {
 
     /** The bytes with which each session counts for the budget, by id. Changed under the lock of this. */
     private final Map<Integer, Long> countedBytes = new ConcurrentHashMap<>();
-
-    /** Creates sessions that are limited only by their number. */
-    public FetchSessions(int slots) {
-        this(slots, StateBudget.unlimited(StateKind.FETCH_SESSIONS));
-    }
 
     /** @param slots max.incremental.fetch.session.cache.slots */
     public FetchSessions(int slots, StateBudget budget) {

@@ -7,6 +7,7 @@ import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.nio.file.Path;
 import java.util.List;
@@ -37,7 +38,7 @@ class AlterReplicaLogDirsHandlerTest {
     @BeforeEach
     void start() throws Exception {
         cluster = TestCluster.start(root.resolve("meta"));
-        logs = LogDirectories.open(LogStoreConfig.of(root.resolve("a"), root.resolve("b")));
+        logs = LogDirectories.open(LogStoreConfig.of(root.resolve("a"), root.resolve("b")), PreviousLogDirs.NONE);
         replicas = new Replicas(0, logs, (image, topic) -> TopicSettings.DEFAULTS);
         cluster.metadata.subscribe(replicas);
     }

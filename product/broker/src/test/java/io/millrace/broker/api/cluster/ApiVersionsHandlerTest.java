@@ -8,6 +8,8 @@ import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.records.FetchSessions;
 import io.millrace.broker.api.records.RecordApis;
 import io.millrace.protocol.ApiRegistry.VersionRange;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.validation.SchemaValidator;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -40,7 +42,7 @@ class ApiVersionsHandlerTest {
                 broker.verifier,
                 SchemaValidator.ABSENT,
                 50 << 20,
-                new FetchSessions(10));
+                new FetchSessions(10, StateBudget.unlimited(StateKind.FETCH_SESSIONS)));
         handler = new ApiVersionsHandler(0, otherHandlers, broker.cluster.metadata::image);
     }
 

@@ -7,6 +7,7 @@ import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,7 +36,7 @@ class DescribeLogDirsHandlerTest {
     @Test
     void describesPartitionsWithoutFilesAsEmpty(@TempDir Path data) throws Exception {
         cluster.create("a", 2);
-        try (LogStore logs = LogDirectories.open(LogStoreConfig.of(data))) {
+        try (LogStore logs = LogDirectories.open(LogStoreConfig.of(data), PreviousLogDirs.NONE)) {
             DescribeLogDirsResult all = logDirs(logs, new DescribeLogDirsRequestData().setTopics(null));
             assertThat(all.errorCode()).isZero();
             assertThat(all.logDir()).isEqualTo(data.toAbsolutePath().toString());
@@ -50,7 +51,7 @@ class DescribeLogDirsHandlerTest {
     @Test
     void describesOnlyRequestedPartitionsThatExist(@TempDir Path data) throws Exception {
         cluster.create("a", 2);
-        try (LogStore logs = LogDirectories.open(LogStoreConfig.of(data))) {
+        try (LogStore logs = LogDirectories.open(LogStoreConfig.of(data), PreviousLogDirs.NONE)) {
             DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
             assertThat(logDirs(logs, request).topics()).isEmpty();
             request.topics().add(new DescribableLogDirTopic().setTopic("a").setPartitions(List.of(1, 77)));

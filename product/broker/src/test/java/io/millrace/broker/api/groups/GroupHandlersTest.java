@@ -19,6 +19,7 @@ import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.nio.file.Path;
 import java.util.List;
@@ -73,7 +74,7 @@ class GroupHandlersTest {
     @BeforeEach
     void open(@TempDir Path directory) throws Exception {
         cluster = TestCluster.start(directory.resolve("meta"));
-        logs = LogDirectories.open(LogStoreConfig.of(directory));
+        logs = LogDirectories.open(LogStoreConfig.of(directory), PreviousLogDirs.NONE);
         threads = new CoordinatorThreads(1);
         Replicas replicas = new Replicas(0, logs, (image, topic) -> TopicSettings.DEFAULTS);
         InternalTopicLog log = new InternalTopicLog(Topic.GROUP_METADATA_TOPIC_NAME, replicas, 1 << 16);

@@ -8,6 +8,8 @@ import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -107,8 +109,11 @@ class DamagedFetchTest {
     }
 
     private static PartitionData fetch(BrokerFixture broker, FetchRequestData request) throws Exception {
-        FetchHandler handler =
-                new FetchHandler(broker.replication, new FetchSessions(1), broker.cluster.metadata::image, 1 << 20);
+        FetchHandler handler = new FetchHandler(
+                broker.replication,
+                new FetchSessions(1, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                broker.cluster.metadata::image,
+                1 << 20);
         return FetchRequests.only(broker.send(handler, VERSION, request.setMaxWaitMs(10), FetchResponseData.class));
     }
 }

@@ -7,6 +7,8 @@ import io.millrace.broker.api.CountingRequestContext;
 import io.millrace.broker.api.FetchRequests;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +46,10 @@ class FetchHandlerTest {
 
     private FetchHandler handler(int responseBytesMax) {
         return new FetchHandler(
-                broker.replication, new FetchSessions(10), broker.cluster.metadata::image, responseBytesMax);
+                broker.replication,
+                new FetchSessions(10, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                broker.cluster.metadata::image,
+                responseBytesMax);
     }
 
     @AfterEach

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.FetchRequests;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -44,7 +46,11 @@ class FetchSessionModelTest {
         broker = new BrokerFixture(directory);
         // The last partition does not exist.
         broker.create("t", PARTITIONS - 1);
-        handler = new FetchHandler(broker.replication, new FetchSessions(3), broker.cluster.metadata::image, 50 << 20);
+        handler = new FetchHandler(
+                broker.replication,
+                new FetchSessions(3, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                broker.cluster.metadata::image,
+                50 << 20);
     }
 
     @AfterEach

@@ -18,7 +18,7 @@ class FetchSessionsTest {
     private static final long NOW = 1_000_000;
     private static final long LATER = NOW + FetchSessions.EVICTION_MS + 1;
 
-    private FetchSessions sessions = new FetchSessions(2);
+    private FetchSessions sessions = new FetchSessions(2, StateBudget.unlimited(StateKind.FETCH_SESSIONS));
 
     @Test
     void createsNoMoreSessionsThanSlots() {

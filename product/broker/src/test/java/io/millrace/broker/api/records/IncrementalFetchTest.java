@@ -9,6 +9,8 @@ import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.metadata.remote.RemoteLog;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.partition.FetchIsolation;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogSlice;
@@ -34,7 +36,7 @@ class IncrementalFetchTest {
     private static final int PARTITIONS = 20;
     private static final int LONG_WAIT_MS = 600_000;
 
-    private final FetchSessions sessions = new FetchSessions(10);
+    private final FetchSessions sessions = new FetchSessions(10, StateBudget.unlimited(StateKind.FETCH_SESSIONS));
     private BrokerFixture broker;
     private FetchHandler handler;
     private int sessionId;

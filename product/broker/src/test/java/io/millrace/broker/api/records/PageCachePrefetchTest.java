@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.FetchRequests;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import java.nio.file.Path;
 import java.util.concurrent.RejectedExecutionException;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -25,7 +27,11 @@ class PageCachePrefetchTest {
     @BeforeEach
     void fill(@TempDir Path directory) throws Exception {
         broker = new BrokerFixture(directory);
-        handler = new FetchHandler(broker.replication, new FetchSessions(10), broker.cluster.metadata::image, 50 << 20);
+        handler = new FetchHandler(
+                broker.replication,
+                new FetchSessions(10, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                broker.cluster.metadata::image,
+                50 << 20);
         broker.create("t", 1);
         for (int i = 0; i < BATCHES; i++) {
             broker.produce("t", 0, i + MEBIBYTE);

@@ -10,6 +10,8 @@ import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.protocol.StrictFetchLimitField;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.remote.read.ManualTier;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.disk.FileDisk;
@@ -59,7 +61,11 @@ class RemoteRecordsTest {
         broker = new BrokerFixture(directory);
         broker.cluster.apply(new RaiseFeatureLevel(FeatureLevel.LATEST));
         broker.replicas.readWith(tier.open(broker.cluster.metadata::image, new FileDisk(), directory));
-        handler = new FetchHandler(broker.replication, new FetchSessions(10), broker.cluster.metadata::image, 50 << 20);
+        handler = new FetchHandler(
+                broker.replication,
+                new FetchSessions(10, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                broker.cluster.metadata::image,
+                50 << 20);
         broker.create("local", 1);
         tier.run();
     }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.FetchRequests;
 import io.millrace.protocol.TransactionMarker;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.partition.PartitionAppend;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.TransactionVerificationState;
@@ -99,7 +101,11 @@ class TransactionReadsTest {
     }
 
     private FetchHandler fetchHandler() {
-        return new FetchHandler(broker.replication, new FetchSessions(10), broker.cluster.metadata::image, 50 << 20);
+        return new FetchHandler(
+                broker.replication,
+                new FetchSessions(10, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                broker.cluster.metadata::image,
+                50 << 20);
     }
 
     private PartitionData fetchCommitted(long offset) throws Exception {

@@ -16,6 +16,8 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.local.LocalMetadataLog;
 import io.millrace.metadata.remote.RemoteLog;
+import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.remote.log.ManifestPages;
 import io.millrace.remote.log.ObjectNames;
 import io.millrace.remote.log.RemoteLogWriter;
@@ -35,6 +37,7 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.SealedRange;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.store.LogDirectories;
@@ -113,7 +116,7 @@ final class TieredCluster implements AutoCloseable {
     }
 
     private Broker start(int id) throws IOException {
-        LogStore logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data-" + id)));
+        LogStore logs = LogDirectories.open(LogStoreConfig.of(directory.resolve("data-" + id)), PreviousLogDirs.NONE);
         Replicas replicas = new Replicas(id, logs, (_, _) -> settings);
         var environment = new ReplicationEnvironment(
                 (leader, request) -> fetch(id, leader, request), threads.eventLoop, System::nanoTime, metadata);
@@ -123,7 +126,13 @@ final class TieredCluster implements AutoCloseable {
         metadata.subscribe(replication);
         replication.repairs().start(logs);
         return new Broker(
-                logs, replication, new FetchHandler(replication, new FetchSessions(0), metadata::image, 1 << 20));
+                logs,
+                replication,
+                new FetchHandler(
+                        replication,
+                        new FetchSessions(0, StateBudget.unlimited(StateKind.FETCH_SESSIONS)),
+                        metadata::image,
+                        1 << 20));
     }
 
     private CompletableFuture<FetchedRecords> fetch(int follower, int leader, FetchRequestData request) {

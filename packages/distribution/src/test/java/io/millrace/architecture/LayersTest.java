@@ -120,6 +120,17 @@ class LayersTest {
                 .toList();
     }
 
+    /** Stands in for the compiler's warning about restricted methods, which is off because of this one class. */
+    @Test
+    void onlyLibcCallsNativeFunctions() {
+        noClasses()
+                .that(not(name("io.millrace.storage.disk.Libc")))
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("java\\.lang\\.foreign\\.(Linker|SymbolLookup)")
+                .check(CLASSES);
+    }
+
     /** The cache of remote records has files of batches of its own. It shares the classes for such files, and no state of a log. */
     @Test
     void otherModulesUseOnlyTheFacadeOfStorage() {

@@ -71,11 +71,7 @@ public record ImageDelta(
                 keys.add(key);
             }
         });
-        for (K key : after.keySet()) {
-            if (!before.containsKey(key)) {
-                keys.add(key);
-            }
-        }
+        after.keySet().stream().filter(key -> !before.containsKey(key)).forEach(keys::add);
         return keys;
     }
 }

@@ -53,7 +53,7 @@ public final class SimStore {
                 0,
                 true,
                 CleanerConfig.DEFAULTS);
-        store = DiskLogStore.open(config, disk, workers);
+        store = DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE);
     }
 
     public LogStoreConfig config() {
@@ -127,7 +127,7 @@ public final class SimStore {
         disk = next;
         disk.capacity("a", Long.MAX_VALUE);
         workers = new ManualWorkers();
-        store = DiskLogStore.open(config, disk, workers);
+        store = DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE);
     }
 
     /** Stops cleanly and starts again with another configuration. */
@@ -141,6 +141,6 @@ public final class SimStore {
         runWorkers();
         store.close();
         workers = new ManualWorkers();
-        store = DiskLogStore.open(config, disk, workers);
+        store = DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE);
     }
 }

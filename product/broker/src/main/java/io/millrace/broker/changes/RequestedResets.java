@@ -4,7 +4,6 @@ import io.millrace.metadata.ClusterImage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -16,7 +15,7 @@ import org.apache.kafka.common.protocol.Errors;
 /** Puts into words the offsets that one request has reset. The request has the offsets, and the response says which were accepted. */
 final class RequestedResets {
     private final Map<TopicPartition, Long> requested = new HashMap<>();
-    private final Map<String, Map<Integer, Long>> accepted = new TreeMap<>();
+    private final Map<String, Map<Integer, String>> accepted = new TreeMap<>();
     private final ClusterImage image;
     private final RequestedChanges.Sink sink;
 
@@ -61,19 +60,13 @@ final class RequestedResets {
     private void answer(String topic, int partition, short error) {
         Long offset = requested.get(new TopicPartition(topic, partition));
         if (offset != null && error == Errors.NONE.code()) {
-            accepted.computeIfAbsent(topic, _ -> new HashMap<>()).put(partition, offset);
+            accepted.computeIfAbsent(topic, _ -> new TreeMap<>())
+                    .put(partition, topic + '-' + partition + " to " + offset);
         }
     }
 
     private void report(String group) {
-        accepted.forEach((topic, offsets) -> sink.changed("group", group, text(topic, offsets)));
-    }
-
-    /** @param offsets by partition */
-    private static String text(String topic, Map<Integer, Long> offsets) {
-        return new TreeMap<>(offsets)
-                .entrySet().stream()
-                        .map(offset -> topic + '-' + offset.getKey() + " to " + offset.getValue())
-                        .collect(Collectors.joining(", ", "offsets reset: ", ""));
+        accepted.forEach(
+                (_, offsets) -> sink.changed("group", group, "offsets reset: " + String.join(", ", offsets.values())));
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.Map;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -10,7 +9,6 @@ import org.apache.kafka.common.config.TopicConfig;
  *
  * @param copyDisabled remote records stay readable, nothing is uploaded, and local retention equals the whole retention
  * @param copyLagMs a closed segment is uploaded when its last record is this old, or when {@code copyLagBytes} follow it in the log
- * @param inRestorePoints whether restore points have the records of the topic even if it is not tiered
  */
 public record TopicTiering(
         boolean enabled,
@@ -18,8 +16,7 @@ public record TopicTiering(
         long localRetentionMs,
         long localRetentionBytes,
         long copyLagMs,
-        long copyLagBytes,
-        boolean inRestorePoints) {
+        long copyLagBytes) {
     /** The value of a local retention that stands for the whole retention. */
     static final long AS_RETENTION = -2;
 
@@ -40,8 +37,7 @@ public record TopicTiering(
                 localMs,
                 localBytes,
                 lagMs == AS_LOCAL_RETENTION ? localMs : lagMs,
-                lagBytes == AS_LOCAL_RETENTION ? localBytes : lagBytes,
-                values.bool(TopicConfigs.RESTORE_POINT_ENABLE));
+                lagBytes == AS_LOCAL_RETENTION ? localBytes : lagBytes);
     }
 
     private static long local(ConfigValues values, String localKey, String wholeKey, boolean copyDisabled) {

@@ -80,12 +80,7 @@ public final class DiskSpace {
 
     /** Whether a broker has the space for one more replica. */
     public boolean fits(int brokerId, long bytes) {
-        for (FileSystem fileSystem : forNewReplicas(brokerId)) {
-            if (!fileSystem.fits(bytes)) {
-                return false;
-            }
-        }
-        return true;
+        return forNewReplicas(brokerId).stream().allMatch(fileSystem -> fileSystem.fits(bytes));
     }
 
     /** Accounts for one more replica on a broker. */

@@ -220,10 +220,10 @@ class TieredTopicRulesTest {
                 "restore.point.enable",
                 "true");
 
-        assertThat(tiering(broker, Map.of())).isEqualTo(new TopicTiering(false, false, 5, 6, 3, 4, false));
-        assertThat(tiering(broker, own)).isEqualTo(new TopicTiering(true, false, 70, 8, 70, 8, true));
+        assertThat(tiering(broker, Map.of())).isEqualTo(new TopicTiering(false, false, 5, 6, 3, 4));
+        assertThat(tiering(broker, own)).isEqualTo(new TopicTiering(true, false, 70, 8, 70, 8));
         assertThat(tiering(broker, Map.of("remote.log.copy.disable", "true", "retention.ms", "70")))
-                .isEqualTo(new TopicTiering(false, true, 70, -1, 3, 4, false));
+                .isEqualTo(new TopicTiering(false, true, 70, -1, 3, 4));
     }
 
     private static TopicTiering tiering(EffectiveConfig broker, Map<String, String> own) {

@@ -1,5 +1,6 @@
 package io.millrace.monitoring.metrics;
 
+import io.millrace.system.IoSupplier;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,13 +26,13 @@ final class BackgroundValue<T> {
     record Result<T>(T value, long startedMs) {}
 
     private final String name;
-    private final Source<T> source;
+    private final IoSupplier<T> source;
     private final Executor executor;
     private final LongSupplier monotonicMs;
     private CompletableFuture<Void> computation = CompletableFuture.completedFuture(null);
     private volatile Optional<Result<T>> latest = Optional.empty();
 
-    BackgroundValue(String name, Source<T> source, Executor executor, LongSupplier monotonicMs) {
+    BackgroundValue(String name, IoSupplier<T> source, Executor executor, LongSupplier monotonicMs) {
         this.name = name;
         this.source = source;
         this.executor = executor;
@@ -63,15 +64,11 @@ final class BackgroundValue<T> {
     private void compute() {
         long startedMs = monotonicMs.getAsLong();
         try {
-            latest = Optional.of(new Result<>(source.read(), startedMs));
+            latest = Optional.of(new Result<>(source.get(), startedMs));
         } catch (IOException | RuntimeException e) {
             latest = Optional.empty();
             LOG.warn("The metrics lack the {} until it can be read again: {}", name, e.toString());
             LOG.debug("Cannot read the {}", name, e);
         }
-    }
-
-    interface Source<T> {
-        T read() throws IOException;
     }
 }

@@ -45,8 +45,8 @@ final class CacheFlushes {
     private void flushAll() {
         for (BlockFile block = next(); block != null; block = next()) {
             try {
-                var _ = block.file().using(channel -> {
-                    channel.force(false);
+                var _ = block.file().using(file -> {
+                    file.force(false);
                     return true;
                 });
             } catch (IOException e) {

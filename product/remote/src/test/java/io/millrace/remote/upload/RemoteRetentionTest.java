@@ -94,7 +94,7 @@ class RemoteRetentionTest {
                         logStartOffset,
                         List.of(new LocalSegment(100, 110, 100, 5, false)),
                         new LeaderLog.Committed(110, 110),
-                        new TopicTiering(true, false, -1, -1, 0, -1, false),
+                        new TopicTiering(true, false, -1, -1, 0, -1),
                         new RetentionCheck.Limits(Long.MIN_VALUE, -1),
                         10)
                 .next(TestCluster.settings(Long.MAX_VALUE, 1), "");

@@ -1,5 +1,6 @@
 package io.millrace.security.tls;
 
+import com.google.common.base.Throwables;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -220,10 +221,7 @@ public final class ListenerTls {
 
     /** Message of an exception and of its root cause, which has the reason in Kafka's exceptions. */
     private static String message(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
+        Throwable cause = Throwables.getRootCause(failure);
         String message = String.valueOf(failure.getMessage());
         return cause.equals(failure) ? message : message + " (" + cause.getMessage() + ')';
     }

@@ -141,7 +141,7 @@ final class LostSegments {
         }
         int position = entry.position();
         ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
-        return segment.log().using(file -> Reads.fully(file, header, position))
+        return segment.log().using(channel -> Reads.fully(channel, header, position))
                 && RecordBatchFormat.lastOffset(header, 0) != entry.lastOffset();
     }
 

@@ -79,11 +79,6 @@ public final class DiskLogStore implements LogStore {
         directories.all().forEach(directory -> directory.volume().reportDamageTo(checker));
     }
 
-    /** Opens a store without earlier runs. */
-    public static DiskLogStore open(LogStoreConfig config, Disk disk, Workers workers) throws IOException {
-        return open(config, disk, workers, PreviousLogDirs.NONE);
-    }
-
     /** As {@link LogDirectories#open(LogStoreConfig, PreviousLogDirs)}, with the caller's disk and threads. */
     public static DiskLogStore open(LogStoreConfig config, Disk disk, Workers workers, PreviousLogDirs previous)
             throws IOException {

@@ -9,6 +9,7 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.partition.RelocatableLog;
@@ -39,7 +40,7 @@ class AppendTimeTest {
         LogStoreConfig config = LogStoreConfig.of(Path.of("/data"))
                 .withClock(() -> Instant.ofEpochMilli(nowMs))
                 .withConfigs(partition -> Optional.of(CONFIG));
-        store = DiskLogStore.open(config, new SimDisk(() -> nowMs, random), workers);
+        store = DiskLogStore.open(config, new SimDisk(() -> nowMs, random), workers, PreviousLogDirs.NONE);
         log = store.open(TestStore.EVENTS, CONFIG).join();
     }
 

@@ -10,6 +10,7 @@ import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.disk.CheckedFile;
@@ -139,7 +140,7 @@ class CleanerOracleTest {
                 defaults.reserveBytes(),
                 false,
                 defaults.cleaner());
-        return DiskLogStore.open(config, disk, workers);
+        return DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE);
     }
 
     private void fill(KafkaCleaner kafka, PartitionLog ours) throws IOException {

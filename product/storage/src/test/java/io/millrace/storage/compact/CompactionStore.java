@@ -17,6 +17,7 @@ import io.millrace.storage.LogConfig.Durability;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.sim.ManualWorkers;
@@ -105,7 +106,7 @@ public final class CompactionStore {
                 0,
                 true,
                 cleaner);
-        return DiskLogStore.open(storeConfig, disk, workers);
+        return DiskLogStore.open(storeConfig, disk, workers, PreviousLogDirs.NONE);
     }
 
     /** Runs all workers until they have nothing to do. */

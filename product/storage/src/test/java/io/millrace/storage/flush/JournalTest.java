@@ -10,6 +10,7 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.Disk;
@@ -91,7 +92,8 @@ class JournalTest {
     void restoresAppendsToManyLogsAfterAPowerFailure() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        List<PartitionLog> logs =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE), workers);
         appendToAll(logs, workers); // creates their files
         appendToAll(logs, workers);
 
@@ -100,7 +102,8 @@ class JournalTest {
 
         SimDisk after = disk.afterPowerFailure();
         ManualWorkers fresh = new ManualWorkers();
-        List<PartitionLog> recovered = logs(DiskLogStore.open(LogStoreConfig.of(DATA), after, fresh), fresh);
+        List<PartitionLog> recovered =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), after, fresh, PreviousLogDirs.NONE), fresh);
         assertThat(recovered).allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(2));
         assertThat(after.list(DATA.resolve("journal"))).isEmpty();
     }
@@ -113,7 +116,7 @@ class JournalTest {
         ManualWorkers workers = new ManualWorkers();
         var nowMs = new AtomicLong(1_000);
         LogStoreConfig config = LogStoreConfig.of(DATA).withClock(() -> Instant.ofEpochMilli(nowMs.get()));
-        List<PartitionLog> logs = logs(DiskLogStore.open(config, disk, workers), workers);
+        List<PartitionLog> logs = logs(DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE), workers);
         String large = "v".repeat(30_000);
         for (int round = 0; round < rounds; round++) {
             nowMs.addAndGet(roundMs);
@@ -132,7 +135,8 @@ class JournalTest {
         assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd()).isEqualTo(log.end()));
         SimDisk after = disk.afterPowerFailure();
         ManualWorkers fresh = new ManualWorkers();
-        List<PartitionLog> recovered = logs(DiskLogStore.open(LogStoreConfig.of(DATA), after, fresh), fresh);
+        List<PartitionLog> recovered =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), after, fresh, PreviousLogDirs.NONE), fresh);
         assertThat(recovered).allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(rounds));
     }
 
@@ -140,7 +144,8 @@ class JournalTest {
     void doesNotRestoreTruncatedRecords() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        List<PartitionLog> logs =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE), workers);
         appendToAll(logs, workers);
         appendToAll(logs, workers);
         appendToAll(logs, workers);
@@ -151,8 +156,9 @@ class JournalTest {
         workers.drain(random);
 
         ManualWorkers fresh = new ManualWorkers();
-        List<PartitionLog> after =
-                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh), fresh);
+        List<PartitionLog> after = logs(
+                DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh, PreviousLogDirs.NONE),
+                fresh);
         assertThat(TestStore.values(after.getFirst(), 0)).containsExactly("value", "new");
         assertThat(after.getLast().end().offset()).isEqualTo(3);
     }
@@ -163,7 +169,8 @@ class JournalTest {
         for (int i = 0; i < 12; i++) {
             SimDisk disk = new SimDisk(() -> 1_000, random);
             ManualWorkers workers = new ManualWorkers();
-            List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+            List<PartitionLog> logs =
+                    logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE), workers);
             appendToAll(logs, workers);
             appendToAll(logs, workers);
             appendToAll(logs, workers);
@@ -173,12 +180,13 @@ class JournalTest {
 
             SimDisk found = disk.afterKill();
             ManualWorkers next = new ManualWorkers();
-            logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), found, next), next);
+            logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), found, next, PreviousLogDirs.NONE), next);
             logs.getFirst().append(new LogAppend(Batches.batch(1_000, "new"), 0, Origin.CLIENT, outcome -> {}));
             next.drain(random);
 
             ManualWorkers last = new ManualWorkers();
-            LogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), found.afterPowerFailure(), last);
+            LogStore store =
+                    DiskLogStore.open(LogStoreConfig.of(DATA), found.afterPowerFailure(), last, PreviousLogDirs.NONE);
             assertThat(TestStore.values(logs(store, last).getFirst(), 0)).containsExactly("value", "new");
         }
     }
@@ -188,7 +196,7 @@ class JournalTest {
     void doesNotRestoreRecordsOfADeletedLogToItsSuccessor() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        LogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers);
+        LogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE);
         List<PartitionLog> logs = logs(store, workers);
         appendToAll(logs, workers);
         appendToAll(logs, workers);
@@ -198,8 +206,9 @@ class JournalTest {
         appendToAll(logs(store, workers).subList(0, 1), workers);
 
         ManualWorkers fresh = new ManualWorkers();
-        List<PartitionLog> after =
-                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh), fresh);
+        List<PartitionLog> after = logs(
+                DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh, PreviousLogDirs.NONE),
+                fresh);
 
         assertThat(after.getFirst().end().offset()).isEqualTo(1);
         assertThat(after.getLast().end().offset()).isEqualTo(2);
@@ -226,7 +235,7 @@ class JournalTest {
     void flushesTheLogsDirectlyWithoutSpaceForTheJournal() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        DiskLogStore store = DiskLogStore.open(withReserve(0), disk, workers);
+        DiskLogStore store = DiskLogStore.open(withReserve(0), disk, workers, PreviousLogDirs.NONE);
         List<PartitionLog> logs = logs(store, workers);
         appendToAll(logs, workers);
         disk.capacity("data", disk.usedBytes("data") + LOGS * 100L); // enough for the appends, not for the journal
@@ -236,7 +245,9 @@ class JournalTest {
         assertThat(disk.list(DATA.resolve("journal"))).isEmpty();
         assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd().offset()).isEqualTo(2));
         ManualWorkers fresh = new ManualWorkers();
-        assertThat(logs(DiskLogStore.open(withReserve(0), disk.afterPowerFailure(), fresh), fresh))
+        assertThat(logs(
+                        DiskLogStore.open(withReserve(0), disk.afterPowerFailure(), fresh, PreviousLogDirs.NONE),
+                        fresh))
                 .allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(2));
     }
 
@@ -245,7 +256,8 @@ class JournalTest {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         disk.capacity("data", 4_000_000);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(withReserve(2_000_000), disk, workers), workers);
+        List<PartitionLog> logs =
+                logs(DiskLogStore.open(withReserve(2_000_000), disk, workers, PreviousLogDirs.NONE), workers);
         String value = "v".repeat(1_000);
 
         for (int round = 0; round < 60; round++) {
@@ -262,7 +274,7 @@ class JournalTest {
     void takesTheDirectoryOfflineWhenAFlushOfTheJournalFails() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers);
+        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE);
         List<PartitionLog> logs = logs(store, workers);
         appendToAll(logs, workers);
         disk.add(SimFault.failing(Set.of(SimOp.FORCE), path -> path.toString().endsWith(".journal"), 1));
@@ -294,7 +306,7 @@ class JournalTest {
     void leavesNoJournalAfterACleanStop() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers);
+        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE);
         List<PartitionLog> logs = logs(store, workers);
         appendToAll(logs, workers);
         appendToAll(logs, workers);
@@ -307,7 +319,8 @@ class JournalTest {
     void takesLargerAppendsOnlyIfTheWholeRoundIsSmall(int count, int valueBytes, int journalFiles) throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers)
+        List<PartitionLog> logs = logs(
+                        DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE), workers)
                 .subList(0, count);
         appendToAll(logs, workers);
         String value = "v".repeat(valueBytes);
@@ -317,7 +330,8 @@ class JournalTest {
 
         assertThat(disk.list(DATA.resolve("journal"))).hasSize(journalFiles);
         ManualWorkers fresh = new ManualWorkers();
-        LogStore recovered = DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh);
+        LogStore recovered =
+                DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh, PreviousLogDirs.NONE);
         for (PartitionLog log : logs(recovered, fresh).subList(0, count)) {
             assertThat(TestStore.values(log, 0)).containsExactly("value", value);
         }
@@ -327,7 +341,8 @@ class JournalTest {
     void flushesASingleLogDirectly() throws IOException {
         Disk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers)
+        List<PartitionLog> logs = logs(
+                        DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE), workers)
                 .subList(0, 1);
         appendToAll(logs, workers);
         appendToAll(logs, workers);
@@ -340,8 +355,8 @@ class JournalTest {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
         LogStoreConfig config = LogStoreConfig.of(DATA);
-        List<PartitionLog> logs =
-                logs(DiskLogStore.open(config, disk, workers), workers).subList(0, 1);
+        List<PartitionLog> logs = logs(DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE), workers)
+                .subList(0, 1);
 
         for (int i = 0; i < 1_100; i++) {
             appendToAll(logs, workers);
@@ -349,7 +364,8 @@ class JournalTest {
 
         assertThat(disk.list(DATA.resolve("journal"))).hasSize(1);
         ManualWorkers fresh = new ManualWorkers();
-        LogStore recovered = DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh);
+        LogStore recovered =
+                DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh, PreviousLogDirs.NONE);
         assertThat(logs(recovered, fresh).getFirst().end().offset()).isEqualTo(1_100);
     }
 
@@ -357,7 +373,8 @@ class JournalTest {
     void writesASingleLogToAJournalThatIsWrittenAgain() throws IOException {
         SimDisk disk = new SimDisk(() -> 1_000, random);
         ManualWorkers workers = new ManualWorkers();
-        List<PartitionLog> logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers), workers);
+        List<PartitionLog> logs =
+                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk, workers, PreviousLogDirs.NONE), workers);
         appendToAll(logs, workers);
         appendToAll(logs, workers);
         var _ = logs.getLast().truncate(1); // empties the journal
@@ -367,8 +384,9 @@ class JournalTest {
 
         assertThat(logs.getFirst().durableEnd().offset()).isEqualTo(3);
         ManualWorkers fresh = new ManualWorkers();
-        List<PartitionLog> recovered =
-                logs(DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh), fresh);
+        List<PartitionLog> recovered = logs(
+                DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh, PreviousLogDirs.NONE),
+                fresh);
         assertThat(recovered.getFirst().end().offset()).isEqualTo(3);
     }
 

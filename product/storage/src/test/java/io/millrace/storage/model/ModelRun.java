@@ -10,6 +10,7 @@ import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.compact.KeyOffsets;
 import io.millrace.storage.partition.RelocatableLog;
@@ -157,7 +158,8 @@ final class ModelRun {
                         (long) KeyOffsets.ENTRY_BYTES * (20 + random.nextInt(100)),
                         0.9,
                         1));
-        return DiskLogStore.open(config.withClock(() -> Instant.ofEpochMilli(nowMs)), disk, workers);
+        return DiskLogStore.open(
+                config.withClock(() -> Instant.ofEpochMilli(nowMs)), disk, workers, PreviousLogDirs.NONE);
     }
 
     PartitionLog log(LogModel model) {

@@ -9,6 +9,7 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.Tiering;
@@ -39,7 +40,7 @@ class RetentionTest {
         LogStoreConfig storeConfig = LogStoreConfig.of(DATA)
                 .withClock(() -> Instant.ofEpochMilli(nowMs))
                 .withConfigs(log -> Optional.of(configured));
-        return DiskLogStore.open(storeConfig, disk, workers);
+        return DiskLogStore.open(storeConfig, disk, workers, PreviousLogDirs.NONE);
     }
 
     private DiskLogStore reopen(DiskLogStore store, LogConfig config) throws IOException {

@@ -141,7 +141,7 @@ class DiskFaultsTest {
     @Test
     void failsToStartIfNoDirectoryCanBeOpened() {
         sim.disk().add(SimFault.failing(Set.of(SimOp.OPEN), path -> true, 1));
-        assertThatThrownBy(() -> DiskLogStore.open(sim.config(), sim.disk(), sim.workers()))
+        assertThatThrownBy(() -> DiskLogStore.open(sim.config(), sim.disk(), sim.workers(), PreviousLogDirs.NONE))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("Input/output error");
     }

@@ -312,7 +312,8 @@ class DiskLogStoreTest {
         Random random = new Random(1);
         SimDisk disk = new SimDisk(() -> 0, random);
         ManualWorkers workers = new ManualWorkers();
-        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(Path.of("/data")), disk, workers);
+        DiskLogStore store =
+                DiskLogStore.open(LogStoreConfig.of(Path.of("/data")), disk, workers, PreviousLogDirs.NONE);
         PartitionLog log = store.open(TestStore.EVENTS, LogConfig.DEFAULTS).join();
         List<Throwable> failures = new ArrayList<>();
         List<AppendOutcome> outcomes = new ArrayList<>();
@@ -386,7 +387,8 @@ class DiskLogStoreTest {
         Random random = new Random(2);
         SimDisk disk = new SimDisk(() -> 0, random);
         ManualWorkers workers = new ManualWorkers();
-        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(Path.of("/data")), disk, workers);
+        DiskLogStore store =
+                DiskLogStore.open(LogStoreConfig.of(Path.of("/data")), disk, workers, PreviousLogDirs.NONE);
         LogConfig config = TestConfigs.segmentBytes(1 << 20);
         List<TopicIdPartition> logs = new ArrayList<>();
         for (int i = 0; i < 600; i++) {
@@ -430,7 +432,8 @@ class DiskLogStoreTest {
         Random random = new Random(1);
         SimDisk disk = new SimDisk(() -> 0, random);
         ManualWorkers workers = new ManualWorkers();
-        DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(Path.of("/data")), disk, workers);
+        DiskLogStore store =
+                DiskLogStore.open(LogStoreConfig.of(Path.of("/data")), disk, workers, PreviousLogDirs.NONE);
         PartitionLog log = store.open(TestStore.EVENTS, LogConfig.DEFAULTS).join();
         List<AppendOutcome> outcomes = new ArrayList<>();
 

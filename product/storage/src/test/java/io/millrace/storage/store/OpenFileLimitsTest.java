@@ -11,6 +11,7 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.sim.ManualWorkers;
@@ -103,7 +104,7 @@ class OpenFileLimitsTest {
         SimDisk disk = new SimDisk(() -> 0, random);
         ManualWorkers workers = new ManualWorkers();
         LogStoreConfig config = TestStore.withOpenFiles(Path.of("/data"), OpenFileLimits.keeping(4));
-        DiskLogStore store = DiskLogStore.open(config, disk, workers);
+        DiskLogStore store = DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE);
         IntStream.range(0, 200).forEach(partition -> appendInMemory(store, partition));
         assertThat(store.openWriterCount()).isEqualTo(200);
 

@@ -6,6 +6,7 @@ import io.millrace.storage.Batches;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.Disk;
@@ -70,7 +71,8 @@ class StoreCloseTest {
     void waitsForATruncation(@TempDir Path data) throws IOException, InterruptedException {
         List<Path> offline = new CopyOnWriteArrayList<>();
         CompletableFuture<LogPosition> truncation;
-        try (DiskLogStore store = DiskLogStore.open(LogStoreConfig.of(data), slowDisk(), new ThreadWorkers("slow"))) {
+        try (DiskLogStore store = DiskLogStore.open(
+                LogStoreConfig.of(data), slowDisk(), new ThreadWorkers("slow"), PreviousLogDirs.NONE)) {
             store.onOffline(offline::add);
             PartitionLog log =
                     store.open(TestStore.EVENTS, TestConfigs.segmentBytes(400)).join();

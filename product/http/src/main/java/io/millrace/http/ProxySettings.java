@@ -1,7 +1,7 @@
 package io.millrace.http;
 
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.millrace.http;
 
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

@@ -1,9 +1,9 @@
 package io.millrace.rest;
 
 import io.millrace.http.PublicUrl;
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

@@ -1,9 +1,10 @@
 package io.millrace.server;
 
-import static io.millrace.metadata.config.keys.InvalidSettingsException.invalid;
+import static io.millrace.metadata.config.InvalidSettingsException.invalid;
 
 import io.millrace.http.ProxySettings;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.TextInput;
@@ -11,7 +12,6 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import io.millrace.monitoring.metrics.export.OtlpSettings;
 import io.millrace.rest.RestSettings;
 import io.millrace.security.ClusterSecrets;

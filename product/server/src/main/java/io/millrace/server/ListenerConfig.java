@@ -1,6 +1,6 @@
 package io.millrace.server;
 
-import static io.millrace.metadata.config.keys.InvalidSettingsException.invalid;
+import static io.millrace.metadata.config.InvalidSettingsException.invalid;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

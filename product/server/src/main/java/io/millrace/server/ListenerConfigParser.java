@@ -1,12 +1,12 @@
 package io.millrace.server;
 
-import static io.millrace.metadata.config.keys.InvalidSettingsException.invalid;
+import static io.millrace.metadata.config.InvalidSettingsException.invalid;
 
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerSaslKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.SaslExchange;
 import io.millrace.server.settings.InsecureListenerException;

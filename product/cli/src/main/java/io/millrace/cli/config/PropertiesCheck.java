@@ -2,10 +2,10 @@ package io.millrace.cli.config;
 
 import io.millrace.cli.config.KeyVerdict.Status;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.settings.InsecureListenerException;
 import java.util.Comparator;

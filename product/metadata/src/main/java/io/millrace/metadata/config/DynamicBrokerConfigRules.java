@@ -1,6 +1,6 @@
 package io.millrace.metadata.config;
 
-import io.millrace.metadata.config.keys.BrokerConfigConflicts;
+import io.millrace.metadata.config.InvalidSettingsException.Problem;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRepairKeys;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
@@ -8,7 +8,6 @@ import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigKey.Scope;
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.InvalidSettingsException.Problem;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -1,12 +1,10 @@
 package io.millrace.metadata.config;
 
-import io.millrace.metadata.config.keys.BrokerConfigConflicts;
+import io.millrace.metadata.config.InvalidSettingsException.Problem;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
-import io.millrace.metadata.config.keys.InvalidSettingsException.Problem;
 import io.millrace.metadata.config.keys.KafkaBrokerKeys;
 import java.util.ArrayList;
 import java.util.HashMap;

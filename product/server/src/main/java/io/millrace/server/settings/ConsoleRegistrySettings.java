@@ -1,10 +1,10 @@
 package io.millrace.server.settings;
 
 import io.millrace.formats.registry.HttpRegistryTransport;
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

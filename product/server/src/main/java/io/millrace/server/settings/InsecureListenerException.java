@@ -1,6 +1,6 @@
 package io.millrace.server.settings;
 
-import io.millrace.metadata.config.keys.InvalidSettingsException;
+import io.millrace.metadata.config.InvalidSettingsException;
 
 /** Rejects a valid listener that other machines could use without TLS and authentication. */
 public final class InsecureListenerException extends InvalidSettingsException {

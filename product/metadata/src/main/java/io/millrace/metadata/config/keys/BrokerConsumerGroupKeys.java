@@ -9,16 +9,16 @@ import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 import java.util.List;
 
 /** Broker keys for consumer groups with the new protocol (KIP-848), {@code group.protocol=consumer}. */
-final class BrokerConsumerGroupKeys {
-    static final String PREFIX = "group.consumer.";
-    static final String MIN_PREFIX = "group.consumer.min.";
-    static final String MAX_PREFIX = "group.consumer.max.";
+public final class BrokerConsumerGroupKeys {
+    public static final String PREFIX = "group.consumer.";
+    public static final String MIN_PREFIX = "group.consumer.min.";
+    public static final String MAX_PREFIX = "group.consumer.max.";
 
-    static final String SESSION_TIMEOUT_MS = "group.consumer.session.timeout.ms";
-    static final String HEARTBEAT_INTERVAL_MS = "group.consumer.heartbeat.interval.ms";
+    public static final String SESSION_TIMEOUT_MS = "group.consumer.session.timeout.ms";
+    public static final String HEARTBEAT_INTERVAL_MS = "group.consumer.heartbeat.interval.ms";
     static final String ASSIGNMENT_INTERVAL_MS = "group.consumer.assignment.interval.ms";
     static final String ASSIGNOR_OFFLOAD_ENABLE = "group.consumer.assignor.offload.enable";
-    static final String ASSIGNORS = "group.consumer.assignors";
+    public static final String ASSIGNORS = "group.consumer.assignors";
 
     private BrokerConsumerGroupKeys() {}
 

@@ -1,8 +1,8 @@
 package io.millrace.monitoring.metrics.export;
 
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.metadata.config.keys.InvalidSettingsException;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.HexFormat;

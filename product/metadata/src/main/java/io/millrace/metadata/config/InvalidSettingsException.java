@@ -1,4 +1,4 @@
-package io.millrace.metadata.config.keys;
+package io.millrace.metadata.config;
 
 import java.util.List;
 import java.util.stream.Collectors;

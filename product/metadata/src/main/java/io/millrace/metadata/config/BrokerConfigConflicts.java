@@ -1,6 +1,9 @@
-package io.millrace.metadata.config.keys;
+package io.millrace.metadata.config;
 
-import io.millrace.metadata.config.keys.InvalidSettingsException.Problem;
+import io.millrace.metadata.config.InvalidSettingsException.Problem;
+import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerConsumerGroupKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -24,13 +24,17 @@ import org.jspecify.annotations.Nullable;
 final class FilterVariables {
     private final RecordFields fields;
     private final RecordDecoding decoding;
+    private final NamedFields ofKey;
+    private final NamedFields ofValue;
     private final Map<String, Object> variables = new HashMap<>();
     private @Nullable RuntimeException registryFailure;
     private @Nullable String decodingProblem;
 
-    FilterVariables(RecordFields fields, RecordDecoding decoding) {
+    FilterVariables(RecordFields fields, RecordDecoding decoding, NamedFields ofKey, NamedFields ofValue) {
         this.fields = fields;
         this.decoding = decoding;
+        this.ofKey = ofKey;
+        this.ofValue = ofValue;
     }
 
     Optional<Object> find(String name) {
@@ -52,8 +56,8 @@ final class FilterVariables {
 
     private @Nullable Object variable(String name) {
         return switch (name) {
-            case "key" -> decoded(RecordPart.KEY, fields.key());
-            case "value" -> decoded(RecordPart.VALUE, fields.value());
+            case "key" -> decoded(RecordPart.KEY, fields.key(), ofKey);
+            case "value" -> decoded(RecordPart.VALUE, fields.value(), ofValue);
             case "keyText" -> text(fields.key());
             case "valueText" -> text(fields.value());
             case "headers" -> headers();
@@ -77,9 +81,15 @@ final class FilterVariables {
         return bytes == null ? "" : Utils.utf8(Utils.toArray(bytes.duplicate()));
     }
 
-    private Object decoded(RecordPart part, @Nullable ByteBuffer bytes) {
+    private Object decoded(RecordPart part, @Nullable ByteBuffer bytes, NamedFields named) {
         if (bytes == null) {
             return NullValue.NULL_VALUE;
+        }
+        if (!named.isWhole() && mayBePlainJsonObject(part, bytes)) {
+            Optional<Object> object = JsonContent.readFields(Utils.toArray(bytes.duplicate()), named);
+            if (object.isPresent()) {
+                return celValue(object.get());
+            }
         }
         try {
             DecodedBytes decoded = decoding.decodeIfPossible(part, bytes, fields.headers());
@@ -94,6 +104,15 @@ final class FilterVariables {
             registryFailure = e;
         }
         return NullValue.NULL_VALUE;
+    }
+
+    /** Whether {@link RecordDecoding} would try JSON first, and without a schema. */
+    private boolean mayBePlainJsonObject(RecordPart part, ByteBuffer bytes) {
+        Decoding chosen = part == RecordPart.KEY ? decoding.key() : decoding.value();
+        return bytes.hasRemaining()
+                && bytes.get(bytes.position()) == '{'
+                && bytes.remaining() <= DecodedBytes.STRUCTURED_BYTES_MAX
+                && (chosen == Decoding.JSON || (chosen == Decoding.AUTO && part.idHeader(fields.headers()) == null));
     }
 
     /**
@@ -115,6 +134,7 @@ final class FilterVariables {
     private static Object celValue(@Nullable Object content) {
         return switch (content) {
             case null -> NullValue.NULL_VALUE;
+            case String text -> text;
             case NamedBranch branch -> celValue(branch.isRecord() ? branch.asObject() : branch.value());
             case byte[] bytes -> CelByteString.of(bytes);
             case Integer small -> small.longValue();

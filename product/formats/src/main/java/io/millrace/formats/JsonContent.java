@@ -2,12 +2,15 @@ package io.millrace.formats;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.formats.schema.ExactNumbers;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +26,8 @@ public final class JsonContent {
             .build()
             .readerFor(Object.class);
 
+    private static final ObjectReader FIELD_READER = READER.without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
     private JsonContent() {}
 
     /** Empty if the bytes are not exactly one object or array. */
@@ -35,6 +40,59 @@ public final class JsonContent {
         } catch (IOException otherFormat) {
             return Optional.empty();
         }
+    }
+
+    /** As {@link #read}, but leaves out the fields that are not named. They are still checked, so the same bytes count as JSON. */
+    static Optional<Object> readFields(byte[] bytes, NamedFields fields) {
+        if (!endsWithBracket(bytes)) {
+            return Optional.empty();
+        }
+        try (JsonParser json = READER.createParser(bytes)) {
+            Object content = nextValue(json, fields);
+            return json.nextToken() == null ? Optional.ofNullable(content) : Optional.empty();
+        } catch (IOException otherFormat) {
+            return Optional.empty();
+        }
+    }
+
+    private static @Nullable Object nextValue(JsonParser json, NamedFields fields) throws IOException {
+        JsonToken first = json.nextToken();
+        if (first == JsonToken.VALUE_STRING) {
+            return json.getText();
+        }
+        if (first == JsonToken.VALUE_NUMBER_INT) {
+            return json.getNumberValue();
+        }
+        return first == JsonToken.START_OBJECT && !fields.isWhole()
+                ? restOfObject(json, fields)
+                : FIELD_READER.readValue(json);
+    }
+
+    private static Object restOfObject(JsonParser json, NamedFields fields) throws IOException {
+        Map<String, @Nullable Object> object = new HashMap<>();
+        while (json.nextToken() == JsonToken.FIELD_NAME) {
+            String name = json.currentName();
+            NamedFields field = fields.field(name);
+            if (field == null) {
+                skipValue(json);
+            } else {
+                object.put(name, nextValue(json, field));
+            }
+        }
+        return object;
+    }
+
+    private static void skipValue(JsonParser json) throws IOException {
+        int depth = 0;
+        do {
+            JsonToken token = json.nextToken();
+            json.finishToken(); // Jackson checks the UTF-8 of a string fully only if it decodes it
+            if (token.isStructStart()) {
+                depth++;
+            } else if (token.isStructEnd()) {
+                depth--;
+            }
+        } while (depth > 0);
     }
 
     /** As {@link #read}, but for any JSON value, and fractions keep all their digits. */

@@ -54,12 +54,16 @@ public final class RecordFilter {
 
     private final CelRuntime.Program program;
     private final RecordDecoding decoding;
+    private final NamedFields ofKey;
+    private final NamedFields ofValue;
     private final AtomicLong undecodedRecords = new AtomicLong();
     private volatile @Nullable String lastError;
     private volatile @Nullable String lastDecodingProblem;
 
-    private RecordFilter(CelRuntime.Program program, RecordDecoding decoding) {
-        this.program = program;
+    private RecordFilter(CelAbstractSyntaxTree tree, RecordDecoding decoding) throws CelEvaluationException {
+        this.program = CEL.createProgram(tree);
+        this.ofKey = NamedFields.of("key", tree);
+        this.ofValue = NamedFields.of("value", tree);
         this.decoding = decoding;
     }
 
@@ -78,8 +82,7 @@ public final class RecordFilter {
                     .map(node -> node.expr().callOrDefault())
                     .filter(call -> call.function().equals("matches"))
                     .forEach(call -> checkPattern(call.args().getLast()));
-            return new RecordFilter(
-                    CEL.createProgram(CEL.check(FilterTimes.convertFields(tree)).getAst()), decoding);
+            return new RecordFilter(CEL.check(FilterTimes.convertFields(tree)).getAst(), decoding);
         } catch (CelValidationException | CelEvaluationException | PatternSyntaxException e) {
             throw new IllegalArgumentException(
                     "Invalid filter: " + String.valueOf(e.getMessage()).replace("ERROR: filter:", "")
@@ -111,7 +114,7 @@ public final class RecordFilter {
      * @throws UncheckedIOException if the expression reads a key or value whose schema cannot be fetched
      */
     public boolean matches(RecordFields fields) {
-        FilterVariables variables = new FilterVariables(fields, decoding);
+        FilterVariables variables = new FilterVariables(fields, decoding, ofKey, ofValue);
         FilterBudget budget = new FilterBudget(fields);
         boolean matches = false;
         try {

@@ -1,0 +1,69 @@
+package io.millrace.formats;
+
+import dev.cel.common.CelAbstractSyntaxTree;
+import dev.cel.common.ast.CelConstant;
+import dev.cel.common.ast.CelExpr;
+import dev.cel.common.navigation.CelNavigableAst;
+import dev.cel.common.navigation.CelNavigableExpr;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The fields of a key or value that a filter names, as a tree. Other fields cannot change its result. An object that the filter uses in any
+ * other way, as in {@code size(value.user)}, is needed as a whole. Does not change after {@link #of} has returned.
+ */
+final class NamedFields {
+    static final NamedFields ALL = new NamedFields(true);
+
+    private final Map<String, NamedFields> byName = new HashMap<>();
+    private boolean whole;
+
+    private NamedFields(boolean whole) {
+        this.whole = whole;
+    }
+
+    /** A loop variable with the same name adds fields that are not needed, which does no harm. */
+    static NamedFields of(String variable, CelAbstractSyntaxTree filter) {
+        var fields = new NamedFields(false);
+        CelNavigableAst.fromAst(filter)
+                .getRoot()
+                .allNodes()
+                .filter(node -> node.expr().identOrDefault().name().equals(variable))
+                .forEach(fields::addUse);
+        return fields;
+    }
+
+    private void addUse(CelNavigableExpr node) {
+        Optional<CelNavigableExpr> parent = node.parent();
+        Optional<String> name = parent.flatMap(each -> selectedName(each.expr()));
+        if (name.isPresent()) {
+            byName.computeIfAbsent(name.get(), _ -> new NamedFields(false)).addUse(parent.orElseThrow());
+        } else {
+            whole = true;
+        }
+    }
+
+    /** The name in {@code x.name}, {@code has(x.name)} or {@code x["name"]}. */
+    private static Optional<String> selectedName(CelExpr expression) {
+        if (expression.getKind() == CelExpr.ExprKind.Kind.SELECT) {
+            return Optional.of(expression.select().field());
+        }
+        return Optional.of(expression.callOrDefault())
+                .filter(call -> call.function().equals("_[_]"))
+                .map(call -> call.args().getLast().constantOrDefault())
+                .filter(index -> index.getKind() == CelConstant.Kind.STRING_VALUE)
+                .map(CelConstant::stringValue);
+    }
+
+    boolean isWhole() {
+        return whole;
+    }
+
+    /** Returns the needed parts of a field, or null if it is not needed. */
+    @Nullable
+    NamedFields field(String name) {
+        return whole ? ALL : byName.get(name);
+    }
+}

@@ -2,6 +2,8 @@ package io.millrace.cli;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import java.io.BufferedOutputStream;
+import java.io.BufferedWriter;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
@@ -12,6 +14,9 @@ import java.util.List;
 
 /** The entry point of the program. */
 public final class Main {
+    /** The capacity of a pipe on Linux. */
+    private static final int PIPE_BYTES = 64 << 10;
+
     private Main() {}
 
     public static void main(String[] args) {
@@ -19,7 +24,7 @@ public final class Main {
         PrintWriter err = writer(new FileOutputStream(FileDescriptor.err));
         printMessages(UnknownEnvironmentVariables.warnings(System.getenv()), err);
         var out = new StandardOutput(new FileOutputStream(FileDescriptor.out));
-        int exitCode = run(args, writer(out), err);
+        int exitCode = run(args, writer(new BufferedOutputStream(out, PIPE_BYTES)), err);
         String lostOutput = out.problem();
         if (lostOutput != null && exitCode == ExitCode.DONE && !(args.length > 0 && args[0].equals("start"))) {
             printMessages(List.of(lostOutput), err);
@@ -67,6 +72,6 @@ public final class Main {
     }
 
     private static PrintWriter writer(OutputStream stream) {
-        return new PrintWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8), false);
+        return new PrintWriter(new BufferedWriter(new OutputStreamWriter(stream, StandardCharsets.UTF_8)), false);
     }
 }

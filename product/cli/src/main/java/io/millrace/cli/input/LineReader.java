@@ -42,6 +42,17 @@ public final class LineReader implements InputReader {
     /** Returns the next line without its line ending, or null at the end of the stream. The last line may lack a newline. */
     @Override
     public byte @Nullable [] next() throws IOException {
+        int end = indexOfNewline();
+        if (end == to || end - from > maxLineBytes || splitsAtCarriageReturn) {
+            return nextInPieces();
+        }
+        byte[] line = Arrays.copyOfRange(buffer, from, end > from && buffer[end - 1] == '\r' ? end - 1 : end);
+        from = end + 1;
+        lineNumber++;
+        return line;
+    }
+
+    private byte @Nullable [] nextInPieces() throws IOException {
         // A growing array would take up to three times the size of a long line.
         List<byte[]> pieces = new ArrayList<>();
         int size = 0;
@@ -87,11 +98,14 @@ public final class LineReader implements InputReader {
     }
 
     private int indexOfNewline() {
-        int index = from;
-        while (index < to && buffer[index] != '\n' && !(splitsAtCarriageReturn && buffer[index] == '\r')) {
-            index++;
+        byte otherEnding = (byte) (splitsAtCarriageReturn ? '\r' : '\n');
+        for (int index = from; index < to; index++) {
+            byte next = buffer[index];
+            if (next <= '\r' && (next == '\n' || next == otherEnding)) {
+                return index;
+            }
         }
-        return index;
+        return to;
     }
 
     private boolean fill() throws IOException {

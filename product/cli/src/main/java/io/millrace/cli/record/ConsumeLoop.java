@@ -65,7 +65,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             while (!isDone()) {
                 ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
-                print(records);
+                records.partitions().forEach(partition -> print(partition, records.records(partition)));
                 if (!destination.flush()) {
                     return false;
                 }
@@ -174,21 +174,29 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                                 .allMatch(end -> consumer.position(end.getKey()) >= end.getValue()));
     }
 
-    private void print(ConsumerRecords<byte[], byte[]> records) {
-        for (ConsumerRecord<byte[], byte[]> next : records) {
-            if (remaining == 0) {
-                return;
+    private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
+        long endOffset = endOffsets.getOrDefault(partition, Long.MAX_VALUE);
+        ConsumerRecord<byte[], byte[]> last = null;
+        try {
+            for (ConsumerRecord<byte[], byte[]> next : records) {
+                if (remaining == 0) {
+                    return;
+                }
+                if (next.offset() >= endOffset) {
+                    consumer.pause(List.of(partition));
+                    return;
+                }
+                if (selection.filter().matches(next)) {
+                    destination.accept(next);
+                    remaining--;
+                }
+                last = next;
             }
-            var partition = new TopicPartition(next.topic(), next.partition());
-            if (next.offset() >= endOffsets.getOrDefault(partition, Long.MAX_VALUE)) {
-                consumer.pause(List.of(partition));
-                continue;
+        } finally {
+            // The records before one that fails are committed when the consumer closes.
+            if (last != null) {
+                printed.put(partition, new OffsetAndMetadata(last.offset() + 1, last.leaderEpoch(), ""));
             }
-            if (selection.filter().matches(next)) {
-                destination.accept(next);
-                remaining--;
-            }
-            printed.put(partition, new OffsetAndMetadata(next.offset() + 1, next.leaderEpoch(), ""));
         }
     }
 

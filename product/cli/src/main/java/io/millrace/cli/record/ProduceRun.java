@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import java.util.concurrent.locks.LockSupport;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientFailure;
 import io.millrace.cli.command.CommandErrors;
@@ -32,7 +33,12 @@ import org.jspecify.annotations.Nullable;
 final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final String topic;
+    /** Kafka's producer keeps several objects for each. With its whole buffer of small records, the garbage collector would copy them again and again. */
+private static final int UNACKNOWLEDGED_RECORDS_MAX = 50_000;
+
+private static final long WAIT_NANOS = 2_000_000;
+
+private final String topic;
     private final boolean json;
     private final PrintWriter out;
     private final PrintWriter err;
@@ -43,8 +49,8 @@ final class ProduceRun {
 
     private long records;
     private long bytes;
-    private @Nullable CliException failure;
-    private boolean interrupted;
+    private volatile @Nullable CliException failure;
+    private volatile boolean interrupted;
     private boolean summaryPrinted;
     /** The place of the record that the producer has not accepted yet. */
     private @Nullable InputPlace blocked;
@@ -71,7 +77,7 @@ final class ProduceRun {
             throws IOException {
         boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
         sender = Thread.currentThread();
-        long sent = 0;
+        long sent = 0; long knownAcknowledged = 0;
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
             if (next == null) {
@@ -79,6 +85,10 @@ final class ProduceRun {
             }
             send(producer, next, reader.place());
             long count = ++sent;
+while (count - knownAcknowledged > UNACKNOWLEDGED_RECORDS_MAX && !isStopped()) {
+LockSupport.parkNanos(WAIT_NANOS);
+knownAcknowledged = acknowledgedRecords();
+}
             if (showsProgress) {
                 progress.update(() -> String.format(Locale.ROOT, "%,d records, %s", count, input.progress()));
             }
@@ -120,15 +130,14 @@ final class ProduceRun {
     }
 
     /** The first failure, or null. */
-    synchronized @Nullable CliException failure() {
+    @Nullable
+    CliException failure() {
         return failure;
     }
 
-    private synchronized boolean isInterrupted() {
-        return interrupted;
-    }
+    private synchronized long acknowledgedRecords() { return records; }
 
-    private synchronized boolean isStopped() {
+private boolean isStopped() {
         return failure != null || interrupted;
     }
 
@@ -166,7 +175,7 @@ final class ProduceRun {
     }
 
     private void flush(Producer<byte[], byte[]> producer) {
-        if (!isInterrupted()) {
+        if (!interrupted) {
             producer.flush();
         }
     }
@@ -177,7 +186,7 @@ final class ProduceRun {
         try {
             var _ = producer.send(next, (metadata, error) -> complete(metadata, error, place, size));
         } catch (RuntimeException e) {
-            fail(isInterrupted() ? stoppedBeforeResponse(place) : explain(e, place));
+            fail(interrupted ? stoppedBeforeResponse(place) : explain(e, place));
             var _ = Thread.interrupted(); // clears the interrupt, which was meant for this call only
         }
         setBlocked(null);

@@ -29,7 +29,7 @@ final class DelayingProxy implements AutoCloseable {
     private final LongAdder requests = new LongAdder();
 
     DelayingProxy(int port, int serverPort, Duration delay) throws IOException {
-        this.listener = ServerSocketChannel.open().bind(WireConnection.address(port), 1_000);
+        this.listener = ServerSocketChannel.open().bind(LoopbackChannel.address(port), 1_000);
         this.serverPort = serverPort;
         this.delay = delay;
         Thread.ofPlatform().daemon().start(this::accept);
@@ -44,7 +44,7 @@ final class DelayingProxy implements AutoCloseable {
         try {
             while (true) {
                 SocketChannel client = listener.accept();
-                SocketChannel server = SocketChannel.open(WireConnection.address(serverPort));
+                SocketChannel server = SocketChannel.open(LoopbackChannel.address(serverPort));
                 var answered = new AtomicBoolean(true);
                 Thread.ofPlatform().daemon().start(() -> copy(client, server, bytes -> sent(bytes, answered)));
                 Thread.ofPlatform().daemon().start(() -> copy(server, client, _ -> answered.set(true)));

@@ -1,9 +1,9 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.protocol.wire.EncodedProduce;
+import io.millrace.protocol.wire.WireConnection;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.HdrHistogram.Histogram;
 
@@ -18,7 +18,7 @@ final class DeliveryLoad {
     private static final int UNMEASURED_BATCHES = 1000;
 
     private final LoadTopic topic;
-    private final List<ByteBuffer> requests;
+    private final EncodedProduce request;
     private final long batches;
     private final long startNanos;
     private final Histogram latenciesNanos = new Histogram(3);
@@ -26,14 +26,14 @@ final class DeliveryLoad {
 
     DeliveryLoad(LoadTopic topic, Duration period) {
         this.topic = topic;
-        this.requests = BATCHES.requests(topic);
+        this.request = BATCHES.request(topic);
         this.batches = UNMEASURED_BATCHES + period.toNanos() / INTERVAL_NANOS;
         this.startNanos = System.nanoTime();
     }
 
     /** Returns the latencies in nanoseconds. */
     Histogram run() throws IOException {
-        try (var producer = new WireConnection(topic.leaderPorts().getFirst());
+        try (var producer = LoopbackChannel.connect(topic.leaderPorts().getFirst());
                 var threads = new LoadThreads()) {
             threads.start(() -> produce(producer));
             threads.start(() -> receiveAcknowledgements(producer));
@@ -51,13 +51,13 @@ final class DeliveryLoad {
             while (nanosSinceDue(batch) < 0) {
                 LockSupport.parkNanos(-nanosSinceDue(batch));
             }
-            producer.send(requests.get((int) (batch % topic.partitions())));
+            producer.send(request.to((int) (batch % topic.partitions())));
         }
     }
 
     private void receiveAcknowledgements(WireConnection producer) throws IOException {
         for (long batch = 0; batch < batches; batch++) {
-            ProduceLoad.awaitAcknowledgement(producer);
+            EncodedProduce.awaitAcknowledgement(producer);
         }
     }
 

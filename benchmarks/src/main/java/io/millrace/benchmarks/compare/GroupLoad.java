@@ -1,5 +1,6 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.protocol.wire.WireConnection;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

@@ -1,7 +1,8 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.protocol.wire.EncodedProduce;
+import io.millrace.protocol.wire.WireConnection;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -70,9 +71,10 @@ final class Growth {
     private static void partitions(MeasuredCluster broker, int size, List<AutoCloseable> kept) throws Exception {
         WireConnection connection = broker.connect();
         kept.add(connection);
-        for (ByteBuffer request : new ProduceLoad(1, 100, 1, true).requests(broker.createTopic(size, false))) {
-            connection.send(request);
-            ProduceLoad.awaitAcknowledgement(connection);
+        EncodedProduce request = new ProduceLoad(1, 100, 1, true).request(broker.createTopic(size, false));
+        for (int partition = 0; partition < size; partition++) {
+            connection.send(request.to(partition));
+            EncodedProduce.awaitAcknowledgement(connection);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.protocol.wire.EncodedProduce;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -49,12 +50,12 @@ final class IdlePartitions {
 
     /** Writes to the first partition. */
     private static void produce(LoadTopic topic, LoadThreads threads) throws IOException {
-        ByteBuffer request = ONE_RECORD.requests(topic).getFirst();
-        try (var connection = new WireConnection(topic.leaderPorts().getFirst())) {
+        ByteBuffer request = ONE_RECORD.request(topic).to(0);
+        try (var connection = LoopbackChannel.connect(topic.leaderPorts().getFirst())) {
             while (threads.isRunning()) {
                 long start = System.nanoTime();
                 connection.send(request);
-                ProduceLoad.awaitAcknowledgement(connection);
+                EncodedProduce.awaitAcknowledgement(connection);
                 LockSupport.parkNanos(start + INTERVAL_NANOS - System.nanoTime());
             }
         }

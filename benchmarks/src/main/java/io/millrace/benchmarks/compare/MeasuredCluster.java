@@ -1,5 +1,6 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.protocol.wire.WireConnection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.BindException;
@@ -84,7 +85,7 @@ final class MeasuredCluster implements AutoCloseable {
     /** Otherwise the load would go to a server that this benchmark has not started. */
     static void requireFree(int port) throws IOException {
         try (var socket = new ServerSocket()) {
-            socket.bind(WireConnection.address(port));
+            socket.bind(LoopbackChannel.address(port));
         } catch (BindException e) {
             throw new IOException(
                     "Cannot listen on port " + port + ": " + e.getMessage() + ". Choose other ports with --port", e);
@@ -115,7 +116,7 @@ final class MeasuredCluster implements AutoCloseable {
     }
 
     private static MetadataResponseData metadata(int brokerPort, List<MetadataRequestTopic> topics) throws IOException {
-        try (var connection = new WireConnection(brokerPort)) {
+        try (var connection = LoopbackChannel.connect(brokerPort)) {
             return connection.call(
                     new MetadataRequestData().setTopics(topics).setAllowAutoTopicCreation(false),
                     12,
@@ -158,7 +159,7 @@ final class MeasuredCluster implements AutoCloseable {
     }
 
     WireConnection connect() throws IOException {
-        return new WireConnection(port);
+        return LoopbackChannel.connect(port);
     }
 
     private LoadTopic describe(String topic) throws IOException {
@@ -184,7 +185,7 @@ final class MeasuredCluster implements AutoCloseable {
         var request = new ListOffsetsRequestData().setReplicaId(-1).setTopics(List.of(asked));
         long served = 0;
         for (int leader : Set.copyOf(topic.leaderPorts())) {
-            try (var connection = new WireConnection(leader)) {
+            try (var connection = LoopbackChannel.connect(leader)) {
                 served +=
                         connection
                                 .call(request, 7, new ListOffsetsResponseData())

@@ -198,7 +198,7 @@ final class Tiered {
         minio.start(
                 List.of(Options.text("minio"), "server", "--address", "127.0.0.1:" + minioPort, objects.toString()));
         minio.await("MinIO to listen", () -> {
-            new WireConnection(minioPort).close();
+            LoopbackChannel.connect(minioPort).close();
             return store.list("", "").isEmpty();
         });
     }

@@ -1,5 +1,6 @@
 package io.millrace.benchmarks.compare;
 
+import io.millrace.protocol.wire.WireConnection;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -38,7 +39,7 @@ final class TlsConnections {
     Socket open() throws IOException {
         Socket socket = context.getSocketFactory().createSocket(InetAddress.getLoopbackAddress(), port);
         socket.setTcpNoDelay(true);
-        ByteBuffer request = WireConnection.request(new ApiVersionsRequestData(), (short) 2);
+        ByteBuffer request = WireConnection.request(new ApiVersionsRequestData(), (short) 2, LoopbackChannel.CLIENT_ID);
         socket.getOutputStream().write(Utils.toArray(request));
         var in = new DataInputStream(socket.getInputStream());
         in.readFully(new byte[in.readInt()]);

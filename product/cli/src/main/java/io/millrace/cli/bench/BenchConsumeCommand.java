@@ -38,8 +38,8 @@ final class BenchConsumeCommand extends Measurement {
         }
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(topic)) {
             consumer.seekToBeginning(consumer.assignment());
-            long from = System.nanoTime() + options.warmup().toNanos();
-            long until = from + options.duration().toNanos();
+            long from = System.nanoTime() + options.period.warmup().toNanos();
+            long until = from + options.period.duration().toNanos();
             var meter = new LoadMeter(from, until);
             try (var _ = LiveView.start(meter, err())) {
                 consume(consumer, meter, until);
@@ -48,9 +48,9 @@ final class BenchConsumeCommand extends Measurement {
         }
     }
 
-    private static void consume(KafkaConsumer<byte[], byte[]> consumer, LoadMeter meter, long until) {
+    private void consume(KafkaConsumer<byte[], byte[]> consumer, LoadMeter meter, long until) {
         Map<?, Long> ends = consumer.endOffsets(consumer.assignment());
-        while (System.nanoTime() - until < 0) {
+        while (System.nanoTime() - until < 0 && !isStopped()) {
             var records = consumer.poll(Duration.ofMillis(100));
             long now = System.nanoTime();
             for (ConsumerRecord<byte[], byte[]> each : records) {
@@ -68,7 +68,7 @@ final class BenchConsumeCommand extends Measurement {
                 producer(Map.of(ProducerConfig.BATCH_SIZE_CONFIG, 256 << 10, ProducerConfig.LINGER_MS_CONFIG, 10))) {
             byte[][] values = values();
             long count = Math.max(1, megabytes * 1_000_000L / options.recordBytes);
-            for (long i = 0; i < count; i++) {
+            for (long i = 0; i < count && !isStopped(); i++) {
                 var _ = producer.send(new ProducerRecord<>(topic, values[(int) (i % values.length)]));
             }
             producer.flush();

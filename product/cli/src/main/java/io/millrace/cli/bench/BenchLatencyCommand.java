@@ -37,8 +37,8 @@ final class BenchLatencyCommand extends Measurement {
             consumer.seekToEnd(consumer.assignment());
             consumer.assignment().forEach(consumer::position); // finds the ends before the first record is sent
             long start = System.nanoTime();
-            long from = start + options.warmup().toNanos();
-            long until = from + options.duration().toNanos();
+            long from = start + options.period.warmup().toNanos();
+            long until = from + options.period.duration().toNanos();
             var meter = new LoadMeter(from, until);
             var sent = new AtomicLong(Long.MAX_VALUE);
             Thread sender = Thread.ofPlatform()
@@ -57,7 +57,7 @@ final class BenchLatencyCommand extends Measurement {
     private long send(KafkaProducer<byte[], byte[]> producer, String topic, SendSchedule schedule, long until) {
         byte[] template = values()[0];
         long count = 0;
-        while (!Thread.currentThread().isInterrupted()) {
+        while (!Thread.currentThread().isInterrupted() && !isStopped()) {
             long due = schedule.dueNanos(count, System.nanoTime());
             if (due - until >= 0) {
                 break;

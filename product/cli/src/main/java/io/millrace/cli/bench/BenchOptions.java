@@ -1,16 +1,17 @@
 package io.millrace.cli.bench;
 
 import io.millrace.cli.command.CliException;
-import java.time.Duration;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Options of all measurements. */
+/** Options of the subcommands. */
 final class BenchOptions {
     /** Records per second. */
     static final int MAX_RATE = 100_000_000;
 
-    private static final int DAY_SECONDS = 86_400;
+    static final int MAX_PARTITIONS = 10_000;
+
     private static final int MAX_RECORD_BYTES = 64 << 20;
 
     @Option(
@@ -34,33 +35,13 @@ final class BenchOptions {
             description = "Size of each record's value. Default: ${DEFAULT-VALUE}.")
     int recordBytes;
 
-    @Option(
-            names = "--duration",
-            paramLabel = "SECONDS",
-            defaultValue = "10",
-            description = "Length of the measurement. Default: ${DEFAULT-VALUE}.")
-    int seconds;
-
-    @Option(
-            names = "--warmup",
-            paramLabel = "SECONDS",
-            defaultValue = "3",
-            description = "Load before the measurement, which is not counted. Default: ${DEFAULT-VALUE}.")
-    int warmupSeconds;
-
-    Duration duration() {
-        return Duration.ofSeconds(seconds);
-    }
-
-    Duration warmup() {
-        return Duration.ofSeconds(warmupSeconds);
-    }
+    @Mixin
+    BenchPeriod period = new BenchPeriod();
 
     void check() {
-        require("--partitions", partitions, 1, 10_000);
+        require("--partitions", partitions, 1, MAX_PARTITIONS);
         require("--record-size", recordBytes, SentTime.BYTES, MAX_RECORD_BYTES);
-        require("--duration", seconds, 1, DAY_SECONDS);
-        require("--warmup", warmupSeconds, 0, DAY_SECONDS);
+        period.check();
     }
 
     static void require(String option, long value, long min, long max) {

@@ -69,14 +69,14 @@ final class BenchProduceCommand extends Measurement {
                 ProducerConfig.BUFFER_MEMORY_CONFIG, bufferBytes());
         AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         long start = System.nanoTime();
-        long from = start + options.warmup().toNanos();
-        long until = from + options.duration().toNanos();
+        long from = start + options.period.warmup().toNanos();
+        long until = from + options.period.duration().toNanos();
         var meter = new LoadMeter(from, until);
         try (KafkaProducer<byte[], byte[]> producer = producer(settings);
                 var _ = LiveView.start(meter, err())) {
             var schedule = new SendSchedule(start, rate);
             byte[][] values = values();
-            for (long i = 0; failure.get() == null; i++) {
+            for (long i = 0; failure.get() == null && !isStopped(); i++) {
                 long due = schedule.dueNanos(i, System.nanoTime());
                 if (due - until >= 0) {
                     break;

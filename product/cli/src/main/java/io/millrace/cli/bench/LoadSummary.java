@@ -1,6 +1,9 @@
 package io.millrace.cli.bench;
 
+import io.millrace.cli.output.JsonText;
 import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The result of a measurement. */
 record LoadSummary(long records, long bytes, double seconds, LatencyPercentiles latency) {
@@ -12,6 +15,22 @@ record LoadSummary(long records, long bytes, double seconds, LatencyPercentiles 
 
     double megabytesPerSecond() {
         return bytes / MEGABYTE / seconds;
+    }
+
+    Map<String, @Nullable Object> json(boolean withLatency) {
+        return JsonText.object(
+                "records",
+                records,
+                "bytes",
+                bytes,
+                "seconds",
+                seconds,
+                "recordsPerSecond",
+                Math.round(recordsPerSecond()),
+                "megabytesPerSecond",
+                Math.round(megabytesPerSecond() * 10) / 10.0,
+                "latencyMs",
+                withLatency ? latency.json() : null);
     }
 
     String throughput() {

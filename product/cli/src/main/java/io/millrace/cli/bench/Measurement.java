@@ -4,14 +4,11 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.output.JsonText;
-import io.millrace.cli.topic.DeletedTopicsClient;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -25,8 +22,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import picocli.CommandLine.Mixin;
 
-/** A command that puts load on one topic and reports what it measured. */
-abstract class Measurement extends AdminCommand {
+/** A subcommand that puts load on one topic with Kafka's Java clients, and reports what it measured. */
+abstract class Measurement extends LoadCommand {
     private static final int VALUES = 64;
 
     @Mixin
@@ -36,26 +33,31 @@ abstract class Measurement extends AdminCommand {
     abstract void measure(String topic);
 
     @Override
-    protected final void run(Admin admin) {
+    final void checkOptions() {
+        // Options before the subcommand would be ignored, also the address of the cluster.
+        var misplaced = commandLine().getParent().getParseResult().matchedOptions();
+        if (!misplaced.isEmpty()) {
+            throw CliException.usage("Write " + misplaced.getFirst().longestName() + " after '"
+                    + commandLine().getCommandName() + "', not before it.");
+        }
         options.check();
+    }
+
+    @Override
+    final void run(Admin admin) {
         String topic = options.topic;
         if (topic != null) {
-            await(
+            AdminCommand.await(
                     admin.describeTopics(List.of(topic)).topicNameValues().get(topic),
                     UnknownTopicOrPartitionException.class,
                     new CliException(ExitCode.NOT_FOUND, "There is no topic " + topic + '.'));
             measure(topic);
             return;
         }
-        String created = "millrace-bench-" + UUID.randomUUID();
-        await(admin.createTopics(List.of(new NewTopic(created, Optional.of(options.partitions), Optional.empty())))
-                .all());
-        try {
-            measure(created);
-        } finally {
-            await(admin.deleteTopics(List.of(created)).all());
-            new DeletedTopicsClient(admin).freeAll(created);
-        }
+        withTopic(
+                admin,
+                new NewTopic(BenchTopic.randomName(), Optional.of(options.partitions), Optional.empty()),
+                created -> measure(created.name()));
     }
 
     final KafkaProducer<byte[], byte[]> producer(Map<String, Object> settings) {
@@ -102,17 +104,14 @@ abstract class Measurement extends AdminCommand {
 
     /** @param latencyOf what the latency is that of, as the start of a line */
     final void print(LoadSummary summary, String verb, String latencyOf) {
+        if (isStopped()) {
+            throw CliException.failed("Stopped before the end of the measurement.");
+        }
         if (summary.records() == 0) {
             throw CliException.failed("No record was " + verb.toLowerCase(Locale.ROOT) + " in the measured time.");
         }
         if (json) {
-            printJson(JsonText.object(
-                    "records", summary.records(),
-                    "bytes", summary.bytes(),
-                    "seconds", summary.seconds(),
-                    "recordsPerSecond", Math.round(summary.recordsPerSecond()),
-                    "megabytesPerSecond", Math.round(summary.megabytesPerSecond() * 10) / 10.0,
-                    "latencyMs", latencyOf.isEmpty() ? null : summary.latency().json()));
+            printJson(summary.json(!latencyOf.isEmpty()));
         } else {
             print(verb + ' ' + summary.throughput() + '\n');
             if (!latencyOf.isEmpty()) {

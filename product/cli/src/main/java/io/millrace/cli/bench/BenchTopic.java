@@ -1,0 +1,130 @@
+package io.millrace.cli.bench;
+
+import io.millrace.broker.admin.FreeTopicOperation;
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.CommandErrors;
+import io.millrace.migration.admin.RequestRetries;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+
+/**
+ * A topic with a random name that exists for one measurement.
+ *
+ * @param failoverTimeout time that the cluster gets to replace a leader or its controller
+ */
+record BenchTopic(Admin admin, String name, Uuid id, Duration failoverTimeout) {
+    static String randomName() {
+        return "millrace-bench-" + UUID.randomUUID();
+    }
+
+    static BenchTopic create(Admin admin, NewTopic topic, Duration failoverTimeout) {
+        return new BenchTopic(
+                admin,
+                topic.name(),
+                AdminCommand.await(admin.createTopics(List.of(topic)).topicId(topic.name())),
+                failoverTimeout);
+    }
+
+    List<TopicPartitionInfo> partitions() {
+        return AdminCommand.await(
+                        admin.describeTopics(List.of(name)).topicNameValues().get(name))
+                .partitions();
+    }
+
+    int replicas() {
+        return RequestRetries.call(failoverTimeout, this::partitions)
+                .getFirst()
+                .replicas()
+                .size();
+    }
+
+    /** Waits until each partition has a leader that responds. */
+    Map<Integer, Long> endOffsets() {
+        return RequestRetries.call(failoverTimeout, () -> {
+            Map<TopicPartition, OffsetSpec> asked = partitions().stream()
+                    .collect(Collectors.toMap(
+                            each -> new TopicPartition(name, each.partition()), _ -> OffsetSpec.latest()));
+            return AdminCommand.await(admin.listOffsets(asked).all()).entrySet().stream()
+                    .collect(Collectors.toMap(
+                            each -> each.getKey().partition(),
+                            each -> each.getValue().offset()));
+        });
+    }
+
+    /** Empty for Apache Kafka, and if the user may not read it. */
+    Optional<String> durability() {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        try {
+            var config = RequestRetries.call(
+                    failoverTimeout,
+                    () -> AdminCommand.await(
+                            admin.describeConfigs(List.of(resource)).values().get(resource)));
+            return Optional.ofNullable(config.get("durability")).map(ConfigEntry::value);
+        } catch (AuthorizationException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** The free bytes of the fullest log directory. Empty if the brokers do not tell this user. */
+    OptionalLong freeBytes() {
+        List<Integer> brokers = AdminCommand.await(admin.describeCluster().nodes()).stream()
+                .map(Node::id)
+                .toList();
+        try {
+            return AdminCommand.await(admin.describeLogDirs(brokers).allDescriptions()).values().stream()
+                    .flatMap(directories -> directories.values().stream())
+                    .flatMapToLong(directory -> directory.usableBytes().stream())
+                    .min();
+        } catch (AuthorizationException | UnsupportedVersionException e) {
+            return OptionalLong.empty();
+        }
+    }
+
+    /** Deletes the topic so that it cannot be restored. */
+    void delete() {
+        try {
+            unlessGone(
+                    () -> AdminCommand.await(admin.deleteTopics(List.of(name)).all()));
+            unlessGone(() -> AdminCommand.operations(admin)
+                    .find(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(id.toString())));
+        } catch (KafkaException e) {
+            throw CliException.failed(
+                    "Cannot delete the topic of the measurement. "
+                            + CommandErrors.explain(e).getMessage() + " Delete it with: millrace topic delete --now "
+                            + name,
+                    e);
+        }
+    }
+
+    /** An earlier attempt may have succeeded, and not every cluster keeps deleted topics. */
+    private void unlessGone(Runnable deletion) {
+        RequestRetries.call(failoverTimeout, () -> {
+            try {
+                deletion.run();
+                return true;
+            } catch (UnknownTopicOrPartitionException | UnknownTopicIdException gone) {
+                return false;
+            }
+        });
+    }
+}

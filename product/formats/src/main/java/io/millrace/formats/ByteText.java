@@ -19,7 +19,17 @@ public final class ByteText {
     /** A multiple of three, so that base64 has no padding between pieces. */
     private static final int PIECE_BYTES = 3 << 12;
 
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+
     private ByteText() {}
+
+    /** Returns null if the bytes are null or long, or may be invalid. For all others, decoding is the cheapest check. */
+    static @Nullable String shortText(byte @Nullable [] bytes) { if (bytes == null || bytes.length > PIECE_BYTES) {
+            return null;
+        }
+        String text = new String(bytes, StandardCharsets.UTF_8);
+        return text.indexOf(REPLACEMENT_CHARACTER) < 0 ? text : null;
+    }
 
     public static boolean isUtf8(byte[] bytes) {
         CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
@@ -41,15 +51,16 @@ public final class ByteText {
 
     /** Writes the text, {@code base64:...} or {@code null}. */
     public static void write(byte @Nullable [] bytes, Writer out) throws IOException {
-        if (bytes == null) {
+        String text = shortText(bytes);
+if (bytes == null) {
             out.write("null");
+        } else if (text != null) {
+            out.write(text);
         } else if (!isUtf8(bytes)) {
             out.write("base64:");
             for (int at = 0; at < bytes.length; at += PIECE_BYTES) {
                 out.write(base64(Arrays.copyOfRange(bytes, at, at + Math.min(bytes.length - at, PIECE_BYTES))));
             }
-        } else if (bytes.length <= PIECE_BYTES) {
-            out.write(new String(bytes, StandardCharsets.UTF_8));
         } else {
             reader(bytes).transferTo(out);
         }

@@ -35,7 +35,7 @@ public final class LiteralFilter {
 
     /** @param content returns the key or value to compare, and is called only if a condition needs it */
     public boolean matches(Iterable<Header> present, Function<RecordPart, byte @Nullable []> content) {
-        return headers.stream().allMatch(header -> Iterables.contains(present, header))
+        return (headers.isEmpty() || headers.stream().allMatch(header -> Iterables.contains(present, header)))
                 && (key == null || Arrays.equals(key, content.apply(RecordPart.KEY)))
                 && (search == null || search.isIn(Utils.wrapNullable(content.apply(RecordPart.VALUE))));
     }

@@ -1,9 +1,9 @@
 package io.millrace.launcher;
 
-import java.io.RandomAccessFile;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.launcher.Sandbox.Finished;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -187,29 +187,35 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
-void usesTheOptimisingCompilerOnlyForCommandsThatMayMoveMuchData() throws Exception {
-Path small = sandbox.write("small", "x");
-Path large = sandbox.root.resolve("large");
-try (var sparse = new RandomAccessFile(large.toFile(), "rw")) { sparse.setLength(100_000_000); }
-for (String command : List.of("bench", "sql q", "consume t", "consume t -n 1 --where x", "produce t --file=" + large)) {
-sandbox.run(launcher, command.split(" ", -1));
-assertThat(sandbox.calls("java").getLast()).contains("-Xms96m", "--enable-native-access").doesNotContain("TieredStopAtLevel");
-}
-for (String command : List.of("backup --help", "consume t --count=10", "produce t", "produce t --file " + small)) {
-sandbox.run(launcher, command.split(" ", -1));
-assertThat(sandbox.calls("java").getLast()).contains("TieredStopAtLevel=1");
-}
-}
+    void usesTheOptimisingCompilerOnlyForCommandsThatMayMoveMuchData() throws Exception {
+        Path small = sandbox.write("small", "x");
+        Path large = sandbox.root.resolve("large");
+        try (var sparse = new RandomAccessFile(large.toFile(), "rw")) {
+            sparse.setLength(100_000_000);
+        }
+        for (String command :
+                List.of("bench", "sql q", "consume t", "consume t -n 1 --where x", "produce t --file=" + large)) {
+            sandbox.run(launcher, command.split(" ", -1));
+            assertThat(sandbox.calls("java").getLast())
+                    .contains("-Xms96m", "--enable-native-access")
+                    .doesNotContain("TieredStopAtLevel");
+        }
+        for (String command :
+                List.of("backup --help", "consume t --count=10", "produce t", "produce t --file " + small)) {
+            sandbox.run(launcher, command.split(" ", -1));
+            assertThat(sandbox.calls("java").getLast()).contains("TieredStopAtLevel=1");
+        }
+    }
 
-@Test
-void leavesHeapAndCompilerOfACommandToTheUser() throws Exception {
-sandbox.with("MILLRACE_JAVA_OPTS", "-Xmx64m").run(launcher, "bench");
-assertThat(sandbox.calls("java").getLast()).doesNotContain("-Xms");
-sandbox.with("MILLRACE_JAVA_OPTS", "-XX:TieredStopAtLevel=1").run(launcher, "bench");
-assertThat(sandbox.calls("java").getLast()).doesNotContain("Threshold");
-}
+    @Test
+    void leavesHeapAndCompilerOfACommandToTheUser() throws Exception {
+        sandbox.with("MILLRACE_JAVA_OPTS", "-Xmx64m").run(launcher, "bench");
+        assertThat(sandbox.calls("java").getLast()).doesNotContain("-Xms");
+        sandbox.with("MILLRACE_JAVA_OPTS", "-XX:TieredStopAtLevel=1").run(launcher, "bench");
+        assertThat(sandbox.calls("java").getLast()).doesNotContain("Threshold");
+    }
 
-@Test
+    @Test
     void createsAotCacheOnce() throws Exception {
         sandbox.with("MILLRACE_AOT", "");
         sandbox.run(launcher, "start");

@@ -1,15 +1,17 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.ExitCode;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import java.io.PrintWriter;
-import java.nio.file.Files;
-import java.util.Map;
-import java.io.StringWriter;
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.command.ExitCode;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 @Tag("system")
 class BenchCommandTest {
     @TempDir
@@ -21,10 +23,17 @@ class BenchCommandTest {
             var commands = InProcessCommands.of(broker);
 
             assertThat(commands.run("bench --max-megabytes 1 --batch-size 10000 --warmup 600 --duration 600 --json"))
-                    .contains("ended early", "\"recordsPerBatch\":90,", "\"checkedRecords\":9090,", "\"durability\":\"disk\"", "\"unacknowledgedBatches\":0,");
-            assertThat(commands.run(ExitCode.FAILED, "bench --config max.message.bytes=1000")).contains("Lower --batch-size");
+                    .contains(
+                            "ended early",
+                            "\"recordsPerBatch\":90,",
+                            "\"checkedRecords\":9090,",
+                            "\"durability\":\"disk\"",
+                            "\"unacknowledgedBatches\":0,");
+            assertThat(commands.run(ExitCode.FAILED, "bench --config max.message.bytes=1000"))
+                    .contains("Lower --batch-size");
 
-            assertThat(commands.run("topic list") + commands.run("topic deleted")).doesNotContain("millrace-bench");
+            assertThat(commands.run("topic list") + commands.run("topic deleted"))
+                    .doesNotContain("millrace-bench");
         }
     }
 
@@ -37,10 +46,14 @@ class BenchCommandTest {
             InProcessCommands.eventually(() -> assertThat(output.toString()).contains("Partitions: 1"));
             String topic = commands.run("topic list").replaceFirst("(?s).*(millrace-bench\\S+).*", "$1");
 
-            commands.run("produce " + topic + " --acks 1 --file", Files.writeString(input.resolve("line"), "x").toString());
+            commands.run(
+                    "produce " + topic + " --acks 1 --file",
+                    Files.writeString(input.resolve("line"), "x").toString());
 
             assertThat(bench.get()).isEqualTo(ExitCode.FAILED);
-            assertThat(output.toString()).contains("The check of the records has failed").doesNotContain("checksums match");
+            assertThat(output.toString())
+                    .contains("The check of the records has failed")
+                    .doesNotContain("checksums match");
         }
     }
 }

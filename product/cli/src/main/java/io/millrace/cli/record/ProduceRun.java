@@ -1,6 +1,5 @@
 package io.millrace.cli.record;
 
-import java.util.concurrent.locks.LockSupport;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientFailure;
 import io.millrace.cli.command.CommandErrors;
@@ -21,6 +20,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -34,11 +34,11 @@ final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     /** Kafka's producer keeps several objects for each. With its whole buffer of small records, the garbage collector would copy them again and again. */
-private static final int UNACKNOWLEDGED_RECORDS_MAX = 50_000;
+    private static final int UNACKNOWLEDGED_RECORDS_MAX = 50_000;
 
-private static final long WAIT_NANOS = 2_000_000;
+    private static final long WAIT_NANOS = 2_000_000;
 
-private final String topic;
+    private final String topic;
     private final boolean json;
     private final PrintWriter out;
     private final PrintWriter err;
@@ -77,7 +77,8 @@ private final String topic;
             throws IOException {
         boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
         sender = Thread.currentThread();
-        long sent = 0; long knownAcknowledged = 0;
+        long sent = 0;
+        long knownAcknowledged = 0;
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
             if (next == null) {
@@ -85,10 +86,10 @@ private final String topic;
             }
             send(producer, next, reader.place());
             long count = ++sent;
-while (count - knownAcknowledged > UNACKNOWLEDGED_RECORDS_MAX && !isStopped()) {
-LockSupport.parkNanos(WAIT_NANOS);
-knownAcknowledged = acknowledgedRecords();
-}
+            while (count - knownAcknowledged > UNACKNOWLEDGED_RECORDS_MAX && !isStopped()) {
+                LockSupport.parkNanos(WAIT_NANOS);
+                knownAcknowledged = acknowledgedRecords();
+            }
             if (showsProgress) {
                 progress.update(() -> String.format(Locale.ROOT, "%,d records, %s", count, input.progress()));
             }
@@ -135,9 +136,11 @@ knownAcknowledged = acknowledgedRecords();
         return failure;
     }
 
-    private synchronized long acknowledgedRecords() { return records; }
+    private synchronized long acknowledgedRecords() {
+        return records;
+    }
 
-private boolean isStopped() {
+    private boolean isStopped() {
         return failure != null || interrupted;
     }
 

@@ -1,8 +1,10 @@
 package io.millrace.cli.bench;
 
-import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.api.Test;
+
 class BatchLedgerTest {
     private final BatchLedger ledger = new BatchLedger(3, 10);
 

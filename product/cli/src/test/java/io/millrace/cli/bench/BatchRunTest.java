@@ -1,21 +1,24 @@
 package io.millrace.cli.bench;
 
-import org.jspecify.annotations.Nullable;
-import java.time.Duration;
-import org.junit.jupiter.api.Test;
-import java.nio.ByteBuffer;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.OptionalLong;
-import io.millrace.protocol.wire.EncodedProduce;
-import org.HdrHistogram.Histogram;
-import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.protocol.wire.EncodedProduce;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.OptionalLong;
+import org.HdrHistogram.Histogram;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class BatchRunTest {
     private static final long SECOND = 1_000_000_000;
 
     private static BatchRun run(int batchBytes, long batchesMax) {
-        return new BatchRun(new BatchRun.Plan(1, 10, batchBytes, Duration.ofSeconds(3), Duration.ofSeconds(10), batchesMax));
+        return new BatchRun(
+                new BatchRun.Plan(1, 10, batchBytes, Duration.ofSeconds(3), Duration.ofSeconds(10), batchesMax));
     }
 
     private static void write(BatchRun run, long offset, int sentSecond, int acknowledgedSecond) {
@@ -76,12 +79,19 @@ class BatchRunTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"3.8, 0.5, 1, 900, CLIENT_CPU", "1.2, 0.9, 0.4, 900, CLIENT_THREAD", "1, 0.2, 0.95, 900, MACHINE_CPU", "1, 0.2, 0.3, 110, ROUND_TRIPS", "1, 0.2, 0.3, 900, CLUSTER"})
+    @CsvSource({
+        "3.8, 0.5, 1, 900, CLIENT_CPU",
+        "1.2, 0.9, 0.4, 900, CLIENT_THREAD",
+        "1, 0.2, 0.95, 900, MACHINE_CPU",
+        "1, 0.2, 0.3, 110, ROUND_TRIPS",
+        "1, 0.2, 0.3, 900, CLUSTER"
+    })
     void namesTheLimit(double cores, double thread, double machine, long usualLatency, Bottleneck expected) {
         var latencies = new Histogram(3);
         latencies.recordValue(100);
         latencies.recordValueWithCount(usualLatency, 10);
 
-        assertThat(Bottleneck.of(new ClientCpu.Usage(cores, 4, thread, machine), latencies, 10, false)).isEqualTo(expected);
+        assertThat(Bottleneck.of(new ClientCpu.Usage(cores, 4, thread, machine), latencies, 10, false))
+                .isEqualTo(expected);
     }
 }

@@ -65,6 +65,20 @@ class CommandsIT {
         }
     }
 
+    @Test
+    void benchDeletesItsTopicAfterASignal() {
+        var bench = ForkedCommand.of(commandLine("bench", "--batch-size", "500", "--warmup", "600"))
+                .start();
+        try {
+            await().atMost(Duration.ofMinutes(2)).until(() -> bench.outSoFar().contains("Partitions"));
+        } finally {
+            bench.process().destroy();
+        }
+
+        assertThat(bench.result(Duration.ofMinutes(2)).assertFailed().err()).contains("Stopped before");
+        assertThat(run("topic", "list").out() + run("topic", "deleted").out()).doesNotContain("millrace-bench");
+    }
+
     /** The load lasts long enough for a second with records, also if a process pauses. */
     @Test
     void benchShowsEachSecondInATerminal() {

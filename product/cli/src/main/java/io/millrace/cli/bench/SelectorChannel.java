@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class SelectorChannel implements FrameChannel {
     private static final int RESPONSE_BYTES_MAX = 128 << 20;
 
-    private final Node broker;
+    /** The selector may sleep for a whole poll before it reports a closed connection. */
+private static final int POLL_MS = 100;
+
+private final Node broker;
     private final int timeoutMs;
     private final Metrics metrics = new Metrics();
     private final ReusedBuffer memory = new ReusedBuffer();
@@ -110,7 +113,7 @@ final class SelectorChannel implements FrameChannel {
             if (timer.isExpired()) {
                 throw new SocketTimeoutException("no response within " + timeoutMs + " ms");
             }
-            selector.poll(timer.remainingMs());
+            selector.poll(POLL_MS);
             selector.completedReceives().forEach(each -> received.add(each.payload()));
             ChannelState closed = selector.disconnected().get(broker.idString());
             if (closed != null && closed.exception() != null) {

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 final class SelectorChannel implements FrameChannel {
     private static final int RESPONSE_BYTES_MAX = 128 << 20;
 
-    /** The selector may sleep for a whole poll before it reports a closed connection. */
-private static final int POLL_MS = 100;
+    /** The selector may sleep for a whole poll although a connection has closed, or TLS holds responses during a new login. */
+private static final int POLL_MS = 20;
 
 private final Node broker;
     private final int timeoutMs;

@@ -1,12 +1,13 @@
 package io.millrace.benchmarks.compare;
 
 import java.io.IOException;
-import java.util.List;
-import java.util.Arrays;
-import java.util.Map;
-import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /** Measures produce and consume beside kcat and jq, with lines of JSON. All use the same broker, and their output is checked. */
 final class CommandTimes {
     private static final String MILLRACE = "Millrace";
@@ -17,10 +18,21 @@ final class CommandTimes {
     private record Step(String row, String millrace, String peer, String expectedOutput) {}
 
     private static final List<Step> STEPS = List.of(
-            new Step("produce", "\"$PROGRAM\" produce $TOPIC -b $BROKER --timeout 60 --file all", "kcat -P -b $BROKER -t $TOPIC -X enable.idempotence=true -l all", "none"),
-            new Step("consume", "\"$PROGRAM\" consume $TOPIC -b $BROKER --timeout 60 --until-end", "kcat -C -b $BROKER -t $TOPIC -e", "all"),
-            new Step("consume with a filter", "\"$PROGRAM\" consume $TOPIC -b $BROKER --timeout 60 --until-end --where 'value.level == \"ERROR\"'",
-                    "kcat -C -b $BROKER -t $TOPIC -e | jq -c 'select(.level == \"ERROR\")'", "errors"));
+            new Step(
+                    "produce",
+                    "\"$PROGRAM\" produce $TOPIC -b $BROKER --timeout 60 --file all",
+                    "kcat -P -b $BROKER -t $TOPIC -X enable.idempotence=true -l all",
+                    "none"),
+            new Step(
+                    "consume",
+                    "\"$PROGRAM\" consume $TOPIC -b $BROKER --timeout 60 --until-end",
+                    "kcat -C -b $BROKER -t $TOPIC -e",
+                    "all"),
+            new Step(
+                    "consume with a filter",
+                    "\"$PROGRAM\" consume $TOPIC -b $BROKER --timeout 60 --until-end --where 'value.level == \"ERROR\"'",
+                    "kcat -C -b $BROKER -t $TOPIC -e | jq -c 'select(.level == \"ERROR\")'",
+                    "errors"));
 
     private final Path directory = Options.path("data");
     private final Map<String, String> programs = new LinkedHashMap<>();
@@ -32,8 +44,12 @@ final class CommandTimes {
         if (Options.isGiven("program")) {
             programs.put("Baseline", Options.path("program").toString());
         }
-        results = new ResultTable(List.copyOf(programs.keySet()),
-                programs.keySet().stream().filter(name -> !name.equals(MILLRACE)).map(name -> new ResultTable.Ratio(MILLRACE, name)).toList());
+        results = new ResultTable(
+                List.copyOf(programs.keySet()),
+                programs.keySet().stream()
+                        .filter(name -> !name.equals(MILLRACE))
+                        .map(name -> new ResultTable.Ratio(MILLRACE, name))
+                        .toList());
     }
 
     ResultTable run() throws Exception {
@@ -64,8 +80,9 @@ final class CommandTimes {
                 var errors = Files.newBufferedWriter(directory.resolve("errors"))) {
             for (long i = 0; i < lines; i++) {
                 boolean isError = i % LINES_PER_ERROR == 0;
-                String line = "{\"id\":" + i + ",\"level\":\"" + (isError ? "ERROR" : "INFO") + "\",\"service\":\"checkout\",\"ms\":" + i % 977
-                        + ",\"message\":\"request " + i * 7919 + " done\"}\n";
+                String line = "{\"id\":" + i + ",\"level\":\"" + (isError ? "ERROR" : "INFO")
+                        + "\",\"service\":\"checkout\",\"ms\":" + i % 977 + ",\"message\":\"request " + i * 7919
+                        + " done\"}\n";
                 all.write(line);
                 errors.write(isError ? line : "");
             }
@@ -73,15 +90,29 @@ final class CommandTimes {
     }
 
     /** Returns the elapsed, user and system seconds. */
-    private double[] time(Step step, String column, MeasuredCluster cluster, LoadTopic topic) throws IOException, InterruptedException {
+    private double[] time(Step step, String column, MeasuredCluster cluster, LoadTopic topic)
+            throws IOException, InterruptedException {
         String command = column.equals(PEER) ? step.peer() : step.millrace();
-        String printed = ServerProcesses.run("env", "--chdir=" + directory, "LC_ALL=C.UTF-8", "TIMEFORMAT=%R %U %S", "PROGRAM=" + programs.get(column),
-                "BROKER=" + cluster.bootstrapServers(), "TOPIC=" + topic.name(), "bash", "-o", "pipefail", "-c", "time " + command + " >output");
+        String printed = ServerProcesses.run(
+                "env",
+                "--chdir=" + directory,
+                "LC_ALL=C.UTF-8",
+                "TIMEFORMAT=%R %U %S",
+                "PROGRAM=" + programs.get(column),
+                "BROKER=" + cluster.bootstrapServers(),
+                "TOPIC=" + topic.name(),
+                "bash",
+                "-o",
+                "pipefail",
+                "-c",
+                "time " + command + " >output");
         Path output = directory.resolve("output");
         if (Files.mismatch(output, directory.resolve(step.expectedOutput())) >= 0) {
             throw new IOException(column + " has printed other records than expected: " + command);
         }
         Files.delete(output);
-        return Arrays.stream(printed.lines().toList().getLast().split(" ")).mapToDouble(Double::parseDouble).toArray();
+        return Arrays.stream(printed.lines().toList().getLast().split(" "))
+                .mapToDouble(Double::parseDouble)
+                .toArray();
     }
 }

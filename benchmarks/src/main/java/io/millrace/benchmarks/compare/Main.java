@@ -15,6 +15,8 @@ public final class Main {
             case "beside-kafka" -> new Comparison().run();
             case "continuous" -> new ContinuousFilter().run();
             case "sql" -> new SqlGrouping().run();
+            case "commands" -> new CommandTimes().run();
+            case "throughput" -> new Throughput().run();
             case "growth" -> new Growth().run();
             case "http" -> new HttpSending().run();
             case "failover" -> new Failover().run();

@@ -43,7 +43,7 @@ final class QuorumQueue implements AutoCloseable {
     private void start(List<String> environment, String program, int listeningPort) throws Exception {
         processes.start(Stream.concat(environment.stream(), Stream.of(program)).toList());
         processes.await("the start of " + program, () -> {
-            new WireConnection(listeningPort).close();
+            LoopbackChannel.connect(listeningPort).close();
             return true;
         });
     }

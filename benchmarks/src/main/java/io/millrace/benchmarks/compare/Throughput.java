@@ -1,11 +1,12 @@
 package io.millrace.benchmarks.compare;
 
-import java.nio.file.Files;
-import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.util.List;
-import java.nio.file.Path;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
 /** Runs {@code millrace bench} against each server, and dd on the same disk. */
 final class Throughput {
     private final List<BrokerProgram> programs = BrokerProgram.selected();
@@ -26,18 +27,32 @@ final class Throughput {
     }
 
     private void measure(MeasuredCluster cluster) throws IOException, InterruptedException {
-        String output = ServerProcesses.run(Options.path("clone").resolve("millrace").toString(), "bench", "--json", "--timeout=60",
-                "--bootstrap=" + cluster.bootstrapServers(), "--replication-factor=" + brokers,
-                "--duration=" + Options.number("seconds"), "--warmup=" + Options.number("warm-up"));
+        String output = ServerProcesses.run(
+                Options.path("clone").resolve("millrace").toString(),
+                "bench",
+                "--json",
+                "--timeout=60",
+                "--bootstrap=" + cluster.bootstrapServers(),
+                "--replication-factor=" + brokers,
+                "--duration=" + Options.number("seconds"),
+                "--warmup=" + Options.number("warm-up"));
         System.err.print(output);
         JsonNode result = new ObjectMapper().readTree(output.lines().toList().getLast());
         double rate = result.required("recordsPerSecond").asDouble();
-        double recordBytes = result.required("batchBytes").asDouble() / result.required("recordsPerBatch").asDouble();
+        double recordBytes = result.required("batchBytes").asDouble()
+                / result.required("recordsPerBatch").asDouble();
         results.add("Logs of all replicas, MB/s", cluster.name(), rate * recordBytes * brokers / 1e6);
         results.add("Records of 100 bytes per second", cluster.name(), rate);
-        results.add("Acknowledged after, p99 in ms", cluster.name(), result.requiredAt("/latencyMs/p99").asDouble());
-        results.add("Cores of the client", cluster.name(), result.required("clientCores").asDouble());
-        results.add("Measured seconds", cluster.name(), result.required("seconds").asDouble());
+        results.add(
+                "Acknowledged after, p99 in ms",
+                cluster.name(),
+                result.requiredAt("/latencyMs/p99").asDouble());
+        results.add(
+                "Cores of the client",
+                cluster.name(),
+                result.required("clientCores").asDouble());
+        results.add(
+                "Measured seconds", cluster.name(), result.required("seconds").asDouble());
     }
 
     /** Writes 32 MB for each second of the measurement. */

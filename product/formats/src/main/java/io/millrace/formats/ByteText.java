@@ -24,7 +24,8 @@ public final class ByteText {
     private ByteText() {}
 
     /** Returns null if the bytes are null or long, or may be invalid. For all others, decoding is the cheapest check. */
-    static @Nullable String shortText(byte @Nullable [] bytes) { if (bytes == null || bytes.length > PIECE_BYTES) {
+    static @Nullable String shortText(byte @Nullable [] bytes) {
+        if (bytes == null || bytes.length > PIECE_BYTES) {
             return null;
         }
         String text = new String(bytes, StandardCharsets.UTF_8);
@@ -52,7 +53,7 @@ public final class ByteText {
     /** Writes the text, {@code base64:...} or {@code null}. */
     public static void write(byte @Nullable [] bytes, Writer out) throws IOException {
         String text = shortText(bytes);
-if (bytes == null) {
+        if (bytes == null) {
             out.write("null");
         } else if (text != null) {
             out.write(text);

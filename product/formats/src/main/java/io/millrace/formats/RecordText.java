@@ -122,7 +122,9 @@ public final class RecordText {
 
     private static void writeBytes(JsonGenerator json, String name, byte @Nullable [] bytes) throws IOException {
         String text = ByteText.shortText(bytes);
-if (bytes == null) { json.writeNullField(name); } else if (text != null) {
+        if (bytes == null) {
+            json.writeNullField(name);
+        } else if (text != null) {
             json.writeStringField(name, text);
         } else if (ByteText.isUtf8(bytes)) {
             json.writeFieldName(name);

@@ -32,9 +32,9 @@ final class SelectorChannel implements FrameChannel {
     private static final int RESPONSE_BYTES_MAX = 128 << 20;
 
     /** The selector may sleep for a whole poll although a connection has closed, or TLS holds responses during a new login. */
-private static final int POLL_MS = 20;
+    private static final int POLL_MS = 20;
 
-private final Node broker;
+    private final Node broker;
     private final int timeoutMs;
     private final Metrics metrics = new Metrics();
     private final ReusedBuffer memory = new ReusedBuffer();

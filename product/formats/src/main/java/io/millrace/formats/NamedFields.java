@@ -30,12 +30,15 @@ final class NamedFields {
         CelNavigableAst.fromAst(filter)
                 .getRoot()
                 .allNodes()
-                .filter(node -> node.expr().identOrDefault().name().equals(variable))
+                .filter(node -> isVariable(node.expr().identOrDefault().name(), variable))
                 .forEach(fields::addUse);
         return fields;
     }
 
-    private void addUse(CelNavigableExpr node) {
+    /** With a leading dot, CEL skips loop variables. */
+private static boolean isVariable(String identifier, String variable) { return identifier.equals(variable) || identifier.equals('.' + variable); }
+
+private void addUse(CelNavigableExpr node) {
         Optional<CelNavigableExpr> parent = node.parent();
         Optional<String> name = parent.flatMap(each -> selectedName(each.expr()));
         if (name.isPresent()) {

@@ -36,9 +36,11 @@ final class NamedFields {
     }
 
     /** With a leading dot, CEL skips loop variables. */
-private static boolean isVariable(String identifier, String variable) { return identifier.equals(variable) || identifier.equals('.' + variable); }
+    private static boolean isVariable(String identifier, String variable) {
+        return identifier.equals(variable) || identifier.equals('.' + variable);
+    }
 
-private void addUse(CelNavigableExpr node) {
+    private void addUse(CelNavigableExpr node) {
         Optional<CelNavigableExpr> parent = node.parent();
         Optional<String> name = parent.flatMap(each -> selectedName(each.expr()));
         if (name.isPresent()) {

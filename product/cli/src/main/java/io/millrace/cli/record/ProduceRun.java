@@ -20,7 +20,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -32,11 +31,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
-
-    /** Kafka's producer keeps several objects for each. With its whole buffer of small records, the garbage collector would copy them again and again. */
-    private static final int UNACKNOWLEDGED_RECORDS_MAX = 50_000;
-
-    private static final long WAIT_NANOS = 2_000_000;
 
     private final String topic;
     private final boolean json;
@@ -78,7 +72,7 @@ final class ProduceRun {
         boolean showsProgress = input.isFile() || (Terminal.isStderrTerminal() && !Terminal.isStdinTerminal());
         sender = Thread.currentThread();
         long sent = 0;
-        long knownAcknowledged = 0;
+
         while (!isStopped()) {
             ProducerRecord<byte[], byte[]> next = readNext(producer, reader, parser);
             if (next == null) {
@@ -86,10 +80,7 @@ final class ProduceRun {
             }
             send(producer, next, reader.place());
             long count = ++sent;
-            while (count - knownAcknowledged > UNACKNOWLEDGED_RECORDS_MAX && !isStopped()) {
-                LockSupport.parkNanos(WAIT_NANOS);
-                knownAcknowledged = acknowledgedRecords();
-            }
+
             if (showsProgress) {
                 progress.update(() -> String.format(Locale.ROOT, "%,d records, %s", count, input.progress()));
             }
@@ -134,10 +125,6 @@ final class ProduceRun {
     @Nullable
     CliException failure() {
         return failure;
-    }
-
-    private synchronized long acknowledgedRecords() {
-        return records;
     }
 
     private boolean isStopped() {

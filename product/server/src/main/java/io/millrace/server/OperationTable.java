@@ -15,6 +15,7 @@ import io.millrace.broker.admin.UndeleteOperation;
 import io.millrace.broker.api.share.AwaitRecordsOperation;
 import io.millrace.broker.api.share.ListDeadLettersOperation;
 import io.millrace.broker.api.share.RedriveOperation;
+import io.millrace.broker.api.share.SettleRecordsOperation;
 import io.millrace.broker.api.share.ShareCountsOperation;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -52,6 +53,7 @@ final class OperationTable {
         all.add(new PinOperation(log));
         all.add(new RedriveOperation(shares.states(), shares.requests()));
         all.add(new RegistryOperation(extensions.registry()));
+        all.add(new SettleRecordsOperation(shares.requests()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new UndeleteOperation(log));
         for (VerifyOperation.Target target : VerifyOperation.Target.values()) {

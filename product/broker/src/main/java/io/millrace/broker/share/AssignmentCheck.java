@@ -19,8 +19,8 @@ import org.apache.kafka.common.protocol.Errors;
  * so that clients cannot create state that no group will ever delete.
  */
 record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
-    /** NONE; INVALID_REQUEST if no member has the partition; or an error of the coordinator. */
-    CompletableFuture<Errors> check(SharePartitionKey key) {
+    /** Returns the ids of the members with the partition. Fails with INVALID_REQUEST if there is none, or with an error of the coordinator. */
+    CompletableFuture<List<String>> members(SharePartitionKey key) {
         TopicImage offsets = image.topics().get(Topic.GROUP_METADATA_TOPIC_NAME);
         int coordinator = offsets == null
                 ? PartitionImage.NO_LEADER
@@ -29,7 +29,7 @@ record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
                                 key.groupId(), offsets.partitions().size()))
                         .leader();
         if (coordinator == PartitionImage.NO_LEADER) {
-            return CompletableFuture.completedFuture(Errors.COORDINATOR_NOT_AVAILABLE);
+            return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
         }
         return brokers.sendLatest(
                         coordinator,
@@ -38,15 +38,20 @@ record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
                 .thenApply(response -> result(response.groups().getFirst(), key));
     }
 
-    private static Errors result(DescribedGroup group, SharePartitionKey key) {
+    private static List<String> result(DescribedGroup group, SharePartitionKey key) {
         Errors error = Errors.forCode(group.errorCode());
-        if (error != Errors.NONE) {
-            return error == Errors.GROUP_ID_NOT_FOUND ? Errors.INVALID_REQUEST : error;
+        if (error != Errors.GROUP_ID_NOT_FOUND) {
+            error.maybeThrow();
         }
-        boolean isAssigned = group.members().stream()
-                .flatMap(member -> member.assignment().topicPartitions().stream())
-                .anyMatch(topic -> topic.topicId().equals(key.topicId())
-                        && topic.partitions().contains(key.partition()));
-        return isAssigned ? Errors.NONE : Errors.INVALID_REQUEST;
+        List<String> members = group.members().stream()
+                .filter(member -> member.assignment().topicPartitions().stream()
+                        .anyMatch(topic -> topic.topicId().equals(key.topicId())
+                                && topic.partitions().contains(key.partition())))
+                .map(ShareGroupDescribeResponseData.Member::memberId)
+                .toList();
+        if (members.isEmpty()) {
+            throw Errors.INVALID_REQUEST.exception();
+        }
+        return members;
     }
 }

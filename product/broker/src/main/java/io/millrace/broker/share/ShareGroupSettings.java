@@ -10,18 +10,19 @@ import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Settings for the deliveries of one share group.
  *
- * @param offsetReset {@code share.auto.offset.reset}, in lower case
+ * @param offsetReset {@code share.auto.offset.reset}, in lower case, if the group sets it
  * @param canRenew {@code share.renew.acknowledge.enable}
  */
 public record ShareGroupSettings(
         DeliveryLimits limits,
-        String offsetReset,
+        Optional<String> offsetReset,
         IsolationLevel isolation,
         boolean canRenew,
         DeadLetterSettings deadLetters) {
@@ -49,7 +50,8 @@ public record ShareGroupSettings(
                     waits(own));
             return new ShareGroupSettings(
                     limits,
-                    own.getOrDefault("share.auto.offset.reset", "latest").toLowerCase(Locale.ROOT),
+                    Optional.ofNullable(own.get("share.auto.offset.reset"))
+                            .map(reset -> reset.toLowerCase(Locale.ROOT)),
                     IsolationLevel.valueOf(own.getOrDefault("share.isolation.level", "read_uncommitted")
                             .toUpperCase(Locale.ROOT)),
                     Boolean.parseBoolean(own.getOrDefault("share.renew.acknowledge.enable", "true")),

@@ -90,6 +90,12 @@ public final class SharePartition {
         return partition.check(leaderEpoch) != Errors.NONE;
     }
 
+    public boolean isLoaded() {
+        synchronized (lock) {
+            return !closed && deliveries != null;
+        }
+    }
+
     void load() {
         var _ = new ShareStateLoader(key, partition, leaderEpoch, environment)
                 .load()
@@ -263,6 +269,21 @@ public final class SharePartition {
                 toClient(error).maybeThrow();
                 return result.counts();
             });
+        }
+    }
+
+    /** Acknowledges a record, or with {@link Acknowledgement#UNDO} takes it back. Unlike {@link #acknowledge}, it fails for finished records. */
+    public CompletableFuture<Errors> settle(String memberId, long offset, byte type) {
+        synchronized (lock) {
+            ShareDeliveries current = deliveries;
+            if (closed || current == null || !current.owns(memberId, offset, offset)) {
+                return CompletableFuture.completedFuture(Errors.INVALID_RECORD_STATE);
+            }
+            if (type != Acknowledgement.UNDO) {
+                return acknowledge(memberId, List.of(new Acknowledgement(offset, offset, List.of(type))));
+            }
+            current.undo(offset);
+            return store(current);
         }
     }
 

@@ -135,6 +135,10 @@ public final class SharePartitions {
         return counts;
     }
 
+    boolean hasLocks(String groupId) {
+        return of(groupId).stream().anyMatch(partition -> partition.counts().locked() > 0);
+    }
+
     /** Releases all records of a member. Completes when that is stored. */
     CompletableFuture<Void> release(String groupId, String memberId) {
         return CompletableFuture.allOf(of(groupId).stream()

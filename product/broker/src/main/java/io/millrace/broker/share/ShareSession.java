@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** The partitions that one member of a share group fetches from this broker. Guarded by its own lock. */
@@ -14,6 +15,11 @@ public final class ShareSession {
     private final Set<SharePartitionKey> partitions = new LinkedHashSet<>();
     private int epoch = 1;
     private RequestContext latestRequest;
+
+    /** For the session that the HTTP workers of a group share, the time at which it is unused. */
+    private OptionalLong leaseEndMs = OptionalLong.empty();
+
+    private boolean leaseEnded;
 
     ShareSession(RequestContext request) {
         this.latestRequest = request;
@@ -51,7 +57,23 @@ public final class ShareSession {
         return rotated;
     }
 
-    synchronized boolean isConnected() {
-        return latestRequest.connected();
+    /** Makes the session independent of its connection until a time. False if it has ended. */
+    synchronized boolean leaseUntil(long endMs) {
+        leaseEndMs = OptionalLong.of(endMs);
+        return !leaseEnded;
+    }
+
+    synchronized boolean isLeased() {
+        return leaseEndMs.isPresent();
+    }
+
+    /** Ends the lease, unless it was just renewed. */
+    synchronized boolean tryEndLease(long nowMs) {
+        leaseEnded |= !isInUse(nowMs);
+        return leaseEnded;
+    }
+
+    synchronized boolean isInUse(long nowMs) {
+        return isLeased() ? nowMs < leaseEndMs.getAsLong() : latestRequest.connected();
     }
 }

@@ -9,6 +9,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -20,6 +21,9 @@ public final class ShareSessions {
     private static final int INITIAL_EPOCH = 0;
     private static final int FINAL_EPOCH = -1;
     private static final long CONNECTION_CHECK_MS = 1_000;
+
+    /** Shorter than the session of a member, so that the state of an empty group can be reset. */
+    private static final long LEASE_MS = 20_000;
 
     private static final int SESSION_BYTES = 600;
     private static final int PARTITION_BYTES = 110;
@@ -80,6 +84,18 @@ public final class ShareSessions {
         return isFinal(epoch) || known.accept(epoch, request)
                 ? new Result(Errors.NONE, known)
                 : Result.failed(Errors.INVALID_SHARE_SESSION_EPOCH);
+    }
+
+    /** Finds or starts the session that all HTTP workers of a group share. It keeps the partitions loaded while they fetch or hold locks. */
+    public synchronized Result lease(Member workers, RequestContext request) {
+        long endMs = environment.nowMs() + LEASE_MS;
+        ShareSession known = sessions.get(workers);
+        if (known != null && known.leaseUntil(endMs)) {
+            return new Result(Errors.NONE, known);
+        }
+        Result created = next(workers, INITIAL_EPOCH, request);
+        Optional.ofNullable(created.session()).ifPresent(session -> session.leaseUntil(endMs));
+        return created;
     }
 
     /** Changes the partitions of a session. Returns SHARE_SESSION_LIMIT_REACHED if the budget has no room for them. */
@@ -158,15 +174,22 @@ public final class ShareSessions {
                 .schedule(CONNECTION_CHECK_MS, () -> environment.blocking().execute(this::closeDisconnected));
     }
 
+    private boolean mayEnd(Member member, ShareSession session) {
+        return !session.isLeased()
+                || (!partitions.hasLocks(member.groupId()) && session.tryEndLease(environment.nowMs()));
+    }
+
     private void closeDisconnected() {
         List<Map.Entry<Member, ShareSession>> disconnected;
         synchronized (this) {
             disconnected = sessions.entrySet().stream()
-                    .filter(entry -> !entry.getValue().isConnected())
+                    .filter(entry -> !entry.getValue().isInUse(environment.nowMs()))
                     .map(Map.Entry::copyOf)
                     .toList();
         }
-        disconnected.forEach(entry -> close(entry.getKey(), entry.getValue()));
+        disconnected.stream()
+                .filter(entry -> mayEnd(entry.getKey(), entry.getValue()))
+                .forEach(entry -> close(entry.getKey(), entry.getValue()));
         partitions.closeStale();
         synchronized (this) {
             if (!sessions.isEmpty()) {

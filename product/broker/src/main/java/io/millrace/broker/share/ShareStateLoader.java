@@ -1,5 +1,6 @@
 package io.millrace.broker.share;
 
+import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -8,6 +9,7 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -29,12 +31,8 @@ record ShareStateLoader(SharePartitionKey key, Partition partition, int leaderEp
 
     private CompletableFuture<ShareState> initialize(PartitionLog log, ShareStateResult before) {
         return new AssignmentCheck(environment.brokers(), environment.image().get())
-                .check(key)
-                .thenComposeAsync(
-                        error -> error == Errors.NONE
-                                ? initializeAssigned(log, before)
-                                : CompletableFuture.failedFuture(error.exception()),
-                        environment.blocking());
+                .members(key)
+                .thenComposeAsync(members -> initializeAssigned(log, before, members), environment.blocking());
     }
 
     private CompletableFuture<ShareStateResult> read() {
@@ -52,9 +50,13 @@ record ShareStateLoader(SharePartitionKey key, Partition partition, int leaderEp
                 : CompletableFuture.failedFuture(result.error().exception(result.message()));
     }
 
-    private CompletableFuture<ShareState> initializeAssigned(PartitionLog log, ShareStateResult before) {
+    private CompletableFuture<ShareState> initializeAssigned(
+            PartitionLog log, ShareStateResult before, List<String> members) {
         int stateEpoch = before.state().stateEpoch();
-        return initialOffset(log, environment.settings(key.groupId()).offsetReset())
+        // HTTP workers are not connected all the time, and expect the jobs that were sent before their first request.
+        String byDefault = members.stream().anyMatch(HttpMembers::contains) ? "earliest" : "latest";
+        return initialOffset(
+                        log, environment.settings(key.groupId()).offsetReset().orElse(byDefault))
                 .thenCompose(offset ->
                         environment.states().submit(new ShareStateRequest.Initialize(key, stateEpoch, offset)))
                 .thenCompose(initialized ->

@@ -3,6 +3,7 @@ package io.millrace.rest.poll;
 import io.millrace.broker.lag.Await;
 import io.millrace.http.HttpRefusalException;
 import io.millrace.metadata.TopicImage;
+import io.millrace.network.user.ThrottledException;
 import io.millrace.rest.QueryParameters;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
@@ -104,6 +105,10 @@ public final class PollSteps {
                         .orElseThrow(() -> RestCall.unknownTopic(name));
     }
 
+    public static RestException abandonment() {
+        return new RestException(400, "The client has closed its side of the connection before the response");
+    }
+
     public long elapsedMs() {
         return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
     }
@@ -155,13 +160,19 @@ public final class PollSteps {
         long begun = call.requests().beginWork();
         try {
             if (abandoned) {
-                throw new RestException(400, "The client has closed its side of the connection before the response");
+                throw abandonment();
             }
             if (elapsedMs() - loginCheckedMs >= LOGIN_CHECK_MS) {
                 var _ = call.checkLogin().join();
                 loginCheckedMs = elapsedMs();
             }
-            call.requests().requireRequestQuota();
+            try {
+                call.requests().requireRequestQuota();
+            } catch (ThrottledException e) {
+                nextAfter(
+                        TimeUnit.SECONDS.toMillis(e.seconds()), null); // the next wait finds the ready partitions again
+                return;
+            }
             task.step(ready);
         } catch (IOException | RuntimeException e) {
             task.fail(RestException.of(e));

@@ -13,6 +13,7 @@ import io.millrace.rest.produce.RecordIntake;
 import io.millrace.rest.produce.SchemaEncoders;
 import io.millrace.rest.proxy.ProxyV2Request;
 import io.millrace.rest.proxy.ProxyV3Request;
+import io.millrace.rest.queue.QueueRoutes;
 import io.millrace.rest.read.ReadRoutes;
 import io.millrace.rest.send.SendRequest;
 import java.io.IOException;
@@ -60,6 +61,7 @@ public final class RouteTable {
             routes.add(new RestRoute("GET", "/v1/openapi.json", Set.of(), call -> call.blocking(RouteTable::openApi)));
             var watch = new RecordWatch(sources);
             routes.addAll(ReadRoutes.create(watch));
+            routes.addAll(QueueRoutes.create(sources, watch));
         }
         return List.copyOf(routes);
     }

@@ -9,6 +9,7 @@ import io.millrace.broker.share.SharePartition;
 import io.millrace.broker.share.ShareSession;
 import io.millrace.broker.share.ShareSessions;
 import io.millrace.broker.share.ShareSessions.Member;
+import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.replication.partition.Partition;
@@ -118,11 +119,16 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
         if (ShareSessions.isFinal(request.shareSessionEpoch())) {
             shares.sessions().close(member, session);
             respond();
-        } else if (request.isRenewAck() || request.maxRecords() <= 0 || bytesMax <= 0) {
+        } else if (!isHttp() && (request.isRenewAck() || request.maxRecords() <= 0 || bytesMax <= 0)) {
             respond();
         } else {
             acquireOrWait();
         }
+    }
+
+    /** HTTP workers share a session, and do not wait here. Their fetch names its partitions, and loads them even if it wants no record. */
+    private boolean isHttp() {
+        return HttpMembers.contains(member.memberId());
     }
 
     private void acquireOrWait() {
@@ -143,7 +149,8 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
         long recordsLeft = request.maxRecords();
         int bytesLeft = bytesMax;
         int heapBytes = 0;
-        for (SharePartitionKey key : session.partitions()) {
+        for (SharePartitionKey key :
+                isHttp() ? ShareFetchHandler.added(member.groupId(), request) : session.partitions()) {
             ShareRequests.Led led = shares.led(context.access(), key);
             Partition partition = led.partition();
             if (partition == null) {
@@ -152,6 +159,9 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
             }
             SharePartition sharePartition = shares.partitions().open(key, partition);
             partitions.add(sharePartition);
+            if (isHttp() && !sharePartition.isLoaded()) {
+                response.failed(key, Errors.COORDINATOR_LOAD_IN_PROGRESS);
+            }
             if (recordsLeft <= 0 || bytesLeft <= 0 || heapBytes >= HEAP_BYTES_MAX) {
                 continue;
             }

@@ -5,6 +5,7 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.share.ShareSession;
 import io.millrace.broker.share.ShareSessions;
 import io.millrace.broker.share.ShareSessions.Member;
+import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.share.SharePartitionKey;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,8 +39,11 @@ public record ShareFetchHandler(ShareRequests shares, int responseBytesMax)
         if (ShareSessions.isInitial(epoch) && hasAcknowledgements(request)) {
             return error(Errors.INVALID_REQUEST);
         }
-        Member member = new Member(groupId, request.memberId());
-        ShareSessions.Result result = shares.sessions().next(member, epoch, context);
+        boolean isHttp = HttpMembers.contains(request.memberId());
+        Member member = new Member(groupId, isHttp ? HttpMembers.id("") : request.memberId());
+        ShareSessions.Result result = isHttp
+                ? shares.sessions().lease(member, context)
+                : shares.sessions().next(member, epoch, context);
         ShareSession session = result.session();
         if (session == null) {
             return error(result.error());
@@ -49,7 +53,12 @@ public record ShareFetchHandler(ShareRequests shares, int responseBytesMax)
             return error(error);
         }
         PendingShareFetch fetch = new PendingShareFetch(
-                context, request, shares, member, session, Math.min(responseBytesMax, request.maxBytes()));
+                context,
+                request,
+                shares,
+                new Member(groupId, request.memberId()),
+                session,
+                Math.min(responseBytesMax, request.maxBytes()));
         fetch.start();
         return fetch;
     }
@@ -65,7 +74,7 @@ public record ShareFetchHandler(ShareRequests shares, int responseBytesMax)
                 .anyMatch(partition -> !partition.acknowledgementBatches().isEmpty());
     }
 
-    private static List<SharePartitionKey> added(String groupId, ShareFetchRequestData request) {
+    static List<SharePartitionKey> added(String groupId, ShareFetchRequestData request) {
         List<SharePartitionKey> added = new ArrayList<>();
         request.topics()
                 .forEach(topic -> topic.partitions()

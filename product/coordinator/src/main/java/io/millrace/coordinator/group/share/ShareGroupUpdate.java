@@ -5,6 +5,7 @@ import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.group.consumer.ClusterTopics;
 import io.millrace.coordinator.group.consumer.GroupContext;
 import io.millrace.coordinator.group.consumer.ScheduledCheck;
+import io.millrace.coordinator.group.record.AssignedPartition;
 import io.millrace.coordinator.group.record.ConsumerGroupRecord.AssignmentEpochValue;
 import io.millrace.coordinator.group.record.ConsumerGroupRecord.GroupEpochValue;
 import io.millrace.coordinator.group.record.ShareGroupRecord;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 
@@ -162,16 +164,28 @@ public final class ShareGroupUpdate {
             }
             subscriptions.put(memberId, subscribed);
         });
-        new ShareAssignor(subscriptions, partitionCounts, group.targetAssignments())
-                .assign()
-                .forEach((memberId, target) -> {
-                    if (!target.equals(group.targetAssignment(memberId))) {
-                        append(new ShareGroupRecord.TargetAssignment(group.groupId(), memberId, target));
-                    }
-                });
+        targets(subscriptions, partitionCounts).forEach((memberId, target) -> {
+            if (!target.equals(group.targetAssignment(memberId))) {
+                append(new ShareGroupRecord.TargetAssignment(group.groupId(), memberId, target));
+            }
+        });
         addStatePartitions(partitionCounts);
         append(new ShareGroupRecord.AssignmentEpoch(
                 group.groupId(), new AssignmentEpochValue(group.groupEpoch().epoch(), now.wallMs())));
+    }
+
+    private Map<String, Set<AssignedPartition>> targets(
+            Map<String, Set<Uuid>> subscriptions, Map<Uuid, Integer> partitionCounts) {
+        Map<String, Set<Uuid>> clients = new HashMap<>(subscriptions);
+        Map<String, Set<AssignedPartition>> targets = new TreeMap<>();
+        subscriptions.forEach((memberId, subscribed) -> {
+            if (HttpMembers.contains(memberId)) {
+                clients.remove(memberId);
+                targets.putAll(new ShareAssignor(Map.of(memberId, subscribed), partitionCounts, Map.of()).assign());
+            }
+        });
+        targets.putAll(new ShareAssignor(clients, partitionCounts, group.targetAssignments()).assign());
+        return targets;
     }
 
     /** Remembers all partitions that the group has ever read, so that their delivery state can be deleted with it. */

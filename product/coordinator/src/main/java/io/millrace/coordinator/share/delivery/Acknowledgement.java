@@ -22,6 +22,9 @@ public record Acknowledgement(long firstOffset, long lastOffset, List<Byte> type
     /** The member keeps the record, and its lock starts again (KIP-1222). */
     public static final byte RENEW = 4;
 
+    /** The record has not reached the member. Kafka's requests cannot have this type. */
+    public static final byte UNDO = -1;
+
     public Acknowledgement {
         types = List.copyOf(types);
     }

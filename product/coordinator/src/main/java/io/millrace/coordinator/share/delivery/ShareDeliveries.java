@@ -20,7 +20,7 @@ import org.apache.kafka.common.protocol.Errors;
  *  finished | start offset   acquired, available, waiting or finished   end offset | not read
  * </pre>
  *
- * <p>Invariants: at most one member has a record. Except by {@link #redrive}, a finished record never comes back, and the
+ * <p>Invariants: at most one member has a record. Except by {@link #redrive} and {@link #undo}, a finished record never comes back, and the
  * delivery count of a record and the start offset never decrease. Every offset between start and end has a state, and the one at the
  * start is not finished.
  */
@@ -258,7 +258,14 @@ public final class ShareDeliveries {
         return Errors.NONE;
     }
 
-    private boolean owns(String memberId, long first, long last) {
+    /** Unlocks a record that has not reached its member. The delivery does not count, and there is no back-off. */
+    public void undo(long offset) {
+        if (window.at(offset) instanceof Acquired acquired) {
+            waits.endWait(offset, offset, new Available(acquired.count() - 1, acquired.batch()));
+        }
+    }
+
+    public boolean owns(String memberId, long first, long last) {
         long owned = 0;
         for (Range<Delivery> range : window.between(first, last)) {
             boolean isOwner = range.value() instanceof Acquired acquired

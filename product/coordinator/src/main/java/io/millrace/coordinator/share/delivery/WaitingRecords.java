@@ -125,7 +125,7 @@ final class WaitingRecords {
         nextDueMs = Math.min(nextDueMs, dueMs(waiting));
     }
 
-    private void endWait(long first, long last, Available state) {
+    void endWait(long first, long last, Available state) {
         window.set(first, last, state);
         keys.forEachHeld(
                 first, last, (_, offset) -> window.set(offset, offset, new Held(state.count(), state.batch())));

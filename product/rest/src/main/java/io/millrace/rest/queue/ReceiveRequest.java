@@ -1,0 +1,169 @@
+package io.millrace.rest.queue;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.millrace.broker.api.share.SettleRecordsOperation;
+import io.millrace.broker.api.share.SettleRecordsOperation.Settlement;
+import io.millrace.broker.lag.Await;
+import io.millrace.http.HttpAnswer;
+import io.millrace.rest.RestCall;
+import io.millrace.rest.RestException;
+import io.millrace.rest.poll.PollSteps;
+import io.millrace.rest.poll.RecordArray;
+import io.millrace.rest.poll.RecordPrinter;
+import io.millrace.rest.poll.RecordWaiter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.ShareFetchResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.resource.ResourceType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Answers one request for jobs. It locks nothing while it waits, and gives back what it has locked for a client that is gone. */
+final class ReceiveRequest implements PollSteps.Task {
+    static final int LIMIT_MAX = 500;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ReceiveRequest.class);
+
+    /** Once it has records, whose locks run out, it waits only this long for those of a further leader. */
+    private static final long FURTHER_LEADER_MS = 1_000;
+
+    private final RestCall call;
+    private final QueueMemberships memberships;
+    private final String group;
+    private final String topic;
+    private final long waitMs;
+    private final RecordPrinter printer;
+    private final RecordArray records;
+    private final List<Runnable> ifUnsent = new ArrayList<>();
+    private final CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
+    private final PollSteps steps;
+    private int lockMs;
+    private boolean foundGaps;
+
+    ReceiveRequest(RestCall call, PollSteps.Pool pool, QueueMemberships memberships) {
+        this.call = call;
+        this.memberships = memberships;
+        this.group = call.http().parameter("group");
+        this.topic = call.query()
+                .text("topic")
+                .orElseThrow(() -> new RestException(400, "Name the topic with the jobs: receive?topic=NAME"));
+        this.waitMs = PollSteps.waitMs(call.query());
+        this.printer = new RecordPrinter(topic, call.query(), call::registry);
+        this.records = new RecordArray(
+                call.query().number("limit", 1, LIMIT_MAX).orElse(1L).intValue());
+        this.steps = new PollSteps(call, pool, this);
+    }
+
+    CompletableFuture<HttpAnswer> start() {
+        steps.next();
+        return answer;
+    }
+
+    @Override
+    public void step(List<Integer> ready) throws IOException {
+        call.requests().require(AclOperation.READ, ResourceType.GROUP, group);
+        var queue = new QueueTopic(call.requests(), group, PollSteps.readableTopic(call, topic, _ -> true));
+        foundGaps = false;
+        ifUnsent.clear();
+        Optional<RestException> problem = memberships.renew(queue).or(() -> fetch(queue, ready));
+        long leftMs = waitMs - steps.elapsedMs();
+        if (steps.isAbandoned()) {
+            throw PollSteps.abandonment();
+        } else if (records.isEmpty() && problem.isPresent()) {
+            if (problem.get().status() != 503 || steps.elapsedMs() >= Math.max(waitMs, PollSteps.PATIENCE_MS)) {
+                throw problem.get();
+            }
+            steps.nextAfter(steps.backOffMs(), null);
+        } else if (records.isEmpty() && foundGaps && leftMs > -PollSteps.PATIENCE_MS) {
+            steps.next();
+        } else if (records.isEmpty() && leftMs > 0) {
+            steps.nextAfter(
+                    Math.min(leftMs, QueueMemberships.HEARTBEAT_MS), new RecordWaiter(queue.topic(), group, _ -> 0));
+        } else {
+            answer.complete(records.answer(JsonNodeFactory.instance.objectNode().put("lockMs", lockMs))
+                    .orIfBusy(() -> {
+                        ifUnsent.forEach(Runnable::run);
+                        return HttpAnswer.error(
+                                503, "This port has too many large responses in progress. Try again in a moment");
+                    }));
+        }
+    }
+
+    /** Asks the leaders until the response is full. Returns the reason if a partition could not be read. */
+    private Optional<RestException> fetch(QueueTopic queue, List<Integer> ready) {
+        Optional<IOException> problem = Optional.empty();
+        for (List<Integer> partitions : queue.byLeader(ready)) {
+            try {
+                if (records.room() > 0 && !steps.isAbandoned()) {
+                    fetchFromLeader(queue, partitions);
+                }
+            } catch (IOException e) {
+                problem = Optional.of(e);
+            } catch (UncheckedIOException e) {
+                problem = Optional.of(RecordPrinter.retriable(e));
+            }
+        }
+        return problem.map(e -> new RestException(
+                503,
+                "Cannot receive from all partitions of " + topic + ": " + e.getMessage()
+                        + ". If that lasts, see 'millrace doctor'"));
+    }
+
+    private void fetchFromLeader(QueueTopic queue, List<Integer> partitions) throws IOException {
+        int leader = queue.leader(partitions.getFirst());
+        Uuid delivery = Uuid.randomUuid();
+        var fetch = queue.fetch(partitions, delivery, records.room());
+        var locks = fetch.thenApply(response -> QueueTopic.partitions(response).stream()
+                .map(data -> new LockedRecords(queue.topic().id(), delivery, data))
+                .toList());
+        try {
+            List<LockedRecords> locked = Await.response(
+                    records.isEmpty() ? locks : locks.copy().orTimeout(FURTHER_LEADER_MS, TimeUnit.MILLISECONDS));
+            ShareFetchResponseData response = fetch.join();
+            List<PartitionData> fetched = QueueTopic.partitions(response);
+            ifUnsent.add(() -> settle(
+                    leader, locked.stream().flatMap(LockedRecords::unsent).toList()));
+            lockMs = Math.max(lockMs, response.acquisitionLockTimeoutMs());
+            for (int i = 0; i < locked.size(); i++) {
+                locked.get(i).addTo(records, fetched.get(i), printer);
+                foundGaps |= locked.get(i).leftOut().findAny().isPresent();
+            }
+            if (QueueTopic.error(response) != Errors.NONE) {
+                throw new IOException("broker " + leader + " answers " + QueueTopic.error(response));
+            }
+        } finally { // also for a response that comes too late
+            var _ = locks.thenAccept(locked -> settle(
+                    leader, locked.stream().flatMap(LockedRecords::leftOut).toList()));
+        }
+    }
+
+    private void settle(int leader, List<Settlement> settlements) {
+        if (!settlements.isEmpty()) {
+            var _ = call.requests()
+                    .call(SettleRecordsOperation.TYPE, new SettleRecordsOperation.Request(leader, group, settlements))
+                    .whenComplete((_, failure) -> {
+                        if (failure != null) {
+                            LOG.debug(
+                                    "Cannot give back records of the group {}. Their locks will expire",
+                                    group,
+                                    failure);
+                        }
+                    });
+        }
+    }
+
+    @Override
+    public void fail(RestException failure) {
+        ifUnsent.forEach(Runnable::run);
+        answer.completeExceptionally(failure);
+    }
+}

@@ -9,7 +9,6 @@ import io.millrace.formats.RecordFields;
 import io.millrace.formats.RecordFilter;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.protocol.records.BatchMemory;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -57,7 +56,7 @@ final class RecordQuery implements BatchMemory.RecordUse {
 
     /** @throws java.io.UncheckedIOException if the filter needs a schema that cannot be read */
     Optional<Match> match(int partition, Record entry) {
-        if (!text.matches(entry) || (filter.isPresent() && !filter.get().matches(fields(partition, entry)))) {
+        if (!text.matches(entry) || (filter.isPresent() && !filter.get().matches(RecordFields.of(partition, entry)))) {
             return Optional.empty();
         }
         long bytes = entry.sizeInBytes() + (long) HEADER_OBJECT_BYTES * entry.headers().length;
@@ -75,16 +74,6 @@ final class RecordQuery implements BatchMemory.RecordUse {
         return SHOWN_COPIES * (Math.min(recordBytes, FULL_BYTES) + headerBytes)
                 + (filter.isPresent() ? FILTERED_COPIES * recordBytes : 0)
                 + (text.isEmpty() && !columns.readsRecords() ? 0 : FILTERED_COPIES * Math.min(recordBytes, FULL_BYTES));
-    }
-
-    private static RecordFields fields(int partition, Record entry) {
-        return new RecordFields(
-                partition,
-                entry.offset(),
-                entry.timestamp(),
-                entry.key(),
-                entry.value(),
-                Arrays.asList(entry.headers()));
     }
 
     JsonObject json(Collection<Match> matches) {

@@ -6,7 +6,10 @@ const CEL_TOKENS = /"[^"\\]*"|'[^'\\]*'|\d+(?:\.\d+)?|\.?[A-Za-z_]\w*\(?|[=!]=\s
 /** The parts of CEL that mean the same in SQL. Arithmetic and the indexes of lists do not. */
 const SQL_OF_CEL = new Map(Object.entries({
   '==': ' = ', '!=': ' <> ', '<': ' < ', '<=': ' <= ', '>': ' > ', '>=': ' >= ', '&&': ' AND ', '||': ' OR ', '!': 'NOT ', '!=null': ' IS NOT NULL',
-  '.contains(': '.contains(', '.startsWith(': '.starts_with(', '.endsWith(': '.ends_with(', '.matches(': '.regexp_matches(', offset: '"offset"',
+  offset: '"offset"',
+}));
+const FUNCTIONS = new Map(Object.entries({
+  '.contains(': 'contains(', '.startsWith(': 'starts_with(', '.endsWith(': 'ends_with(', '.matches(': 'regexp_matches(',
 }));
 const UNCHANGED = /^(key|value|keyText|valueText|headers|partition|true|false|\.[A-Za-z_]\w*|\d[\d.]*|[()\]])$/;
 
@@ -21,10 +24,20 @@ function quoted(word) {
 
 /** Null if the filter has a part without an equivalent. @param {string} filter */
 function condition(filter) {
-  const parts = (filter.match(CEL_TOKENS) ?? []).map((token, index, all) => {
+  /** @type {string[]} */
+  const tokens = filter.match(CEL_TOKENS) ?? [];
+  const parts = tokens.map((token, index, all) => {
     if (/^["']./.test(token)) return /^["']/.test(all[index + 1]) ? undefined : literal(token.slice(1, -1));
     if (UNCHANGED.test(token) || (token === '[' && /^["']/.test(all[index + 1])) || (token === '-' && /^\d/.test(all[index + 1]))) return token;
     return SQL_OF_CEL.get(token.replace(/\s/g, ''));
+  });
+  // A method of a field becomes a function with the field as its first argument.
+  let field = 0;
+  tokens.forEach((token, index) => {
+    if (/^[a-z]/.test(token)) field = index;
+    if (!FUNCTIONS.has(token) || !parts[field] || !/[\w\]]$/.test(tokens[index - 1])) return;
+    parts[field] = `${FUNCTIONS.get(token)}${parts[field]}`;
+    parts[index] = ', ';
   });
   return parts.includes(undefined) ? null : `(${parts.join('')})`;
 }

@@ -49,8 +49,8 @@ final class ClientFailures {
                 "Not authorized: the query needs Write on the transactional ids with the prefix "
                         + pipeline.transactionalIdPrefix() + ". See: millrace acl add --help";
             case InvalidRecordException _, RecordTooLargeException _, InvalidTimestampException _ ->
-                "The topic '" + pipeline.output() + "' rejects a row: " + cause.getMessage()
-                        + "\nChange the query or the topic's configuration, and start it again with the same --group.";
+                "The topic '" + pipeline.output() + "' rejects a row (" + cause.getMessage()
+                        + "). Change the query or the topic's configuration, and start it again with the same --group.";
             default -> null;
         };
         if (advice != null) {

@@ -41,7 +41,7 @@ public final class ContinuousQuery {
     private final Consumer<byte[], byte[]> consumer;
     private final Start start;
     private final Notices notices;
-    private final Function<Map<Integer, Checkpoint>, Stage> stages;
+    private final Function<Map<Integer, QueryCheckpoint>, Stage> stages;
     private boolean reassigned;
     private volatile boolean stopped;
 
@@ -111,7 +111,7 @@ public final class ContinuousQuery {
             if (group.queryChanged()) {
                 notices.once("The group has run another query before. This one continues at its offsets.");
             }
-            Map<Integer, Checkpoint> starts = starts(assigned, committed, group);
+            Map<Integer, QueryCheckpoint> starts = starts(assigned, committed, group);
             output.commit(group.encode(starts), consumer.groupMetadata()); // a restart must not evaluate --from again
             starts.forEach((partition, at) -> consumer.seek(pipeline.partition(partition), at.offset()));
             consumer.resume(assigned);
@@ -161,9 +161,9 @@ public final class ContinuousQuery {
         }
     }
 
-    private Map<Integer, Checkpoint> starts(
+    private Map<Integer, QueryCheckpoint> starts(
             Set<TopicPartition> assigned, Map<TopicPartition, OffsetAndMetadata> committed, GroupCheckpoints group) {
-        Map<Integer, Checkpoint> starts = new HashMap<>();
+        Map<Integer, QueryCheckpoint> starts = new HashMap<>();
         committed.forEach((partition, offset) -> starts.put(partition.partition(), group.decode(offset)));
         long firstWindowMs =
                 pipeline.windows() != null && group.isNew() ? pipeline.windows().firstStartMs() : 0;
@@ -174,7 +174,7 @@ public final class ContinuousQuery {
                                 ? consumer.beginningOffsets(partitions)
                                 : start.offsets().apply(partitions))
                         .forEach((partition, offset) -> starts.put(
-                                partition.partition(), new Checkpoint(offset, 0, firstWindowMs, offset, 0))));
+                                partition.partition(), new QueryCheckpoint(offset, 0, firstWindowMs, offset, 0))));
         return starts;
     }
 

@@ -61,18 +61,18 @@ final class GroupCheckpoints {
         return partition >= firstPartitions;
     }
 
-    Checkpoint decode(OffsetAndMetadata committed) {
+    QueryCheckpoint decode(OffsetAndMetadata committed) {
         return fields(committed)
-                .map(fields -> new Checkpoint(
+                .map(fields -> new QueryCheckpoint(
                         committed.offset(),
                         number(fields, "time"),
                         number(fields, "written"),
                         number(fields, "counted"),
                         number(fields, "dropped")))
-                .orElseGet(() -> Checkpoint.at(committed.offset()));
+                .orElseGet(() -> QueryCheckpoint.at(committed.offset()));
     }
 
-    Map<TopicPartition, OffsetAndMetadata> encode(Map<Integer, Checkpoint> checkpoints) {
+    Map<TopicPartition, OffsetAndMetadata> encode(Map<Integer, QueryCheckpoint> checkpoints) {
         Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
         checkpoints.forEach((partition, at) -> offsets.put(
                 pipeline.partition(partition),

@@ -16,7 +16,7 @@ private static final long FIRST_BATCH_BYTES = 128 << 10;
 
     private final RecordEvaluator evaluator;
     private final List<ConsumerRecord<byte[], byte[]>> collected = new ArrayList<>();
-    private final Map<Integer, Checkpoint> reached = new HashMap<>();
+    private final Map<Integer, QueryCheckpoint> reached = new HashMap<>();
     private long heapBytes;
 
 /** Grows only while the query is quick. A batch that outlasts the poll interval could never be committed. */
@@ -35,7 +35,7 @@ private long batchBytes = FIRST_BATCH_BYTES;
             heapBytes += Stage.heapBytes(entry);
         }
         records.nextOffsets()
-                .forEach((partition, next) -> reached.put(partition.partition(), Checkpoint.at(next.offset())));
+                .forEach((partition, next) -> reached.put(partition.partition(), QueryCheckpoint.at(next.offset())));
     }
 
     @Override
@@ -44,12 +44,12 @@ private long batchBytes = FIRST_BATCH_BYTES;
     }
 
     @Override
-    public Map<Integer, Checkpoint> write(RowSink output) {
+    public Map<Integer, QueryCheckpoint> write(RowSink output) {
         long startNanos = System.nanoTime();
 evaluator.run(collected, output);
 boolean isSlow = System.nanoTime() - startNanos > SLOW_NANOS;
 batchBytes = Math.clamp(isSlow ? heapBytes / 2 : Math.max(batchBytes, 4 * heapBytes), FIRST_BATCH_BYTES, HEAP_BYTES_MAX);
-        Map<Integer, Checkpoint> checkpoints = Map.copyOf(reached);
+        Map<Integer, QueryCheckpoint> checkpoints = Map.copyOf(reached);
         collected.clear();
         reached.clear();
         heapBytes = 0;

@@ -16,7 +16,7 @@ interface Stage extends AutoCloseable {
     boolean isDue();
 
     /** Writes the rows of one transaction, and returns the checkpoints to commit with them. */
-    Map<Integer, Checkpoint> write(RowSink output);
+    Map<Integer, QueryCheckpoint> write(RowSink output);
 
     @Override
     default void close() {}

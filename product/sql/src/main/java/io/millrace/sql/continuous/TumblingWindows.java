@@ -46,7 +46,7 @@ final class TumblingWindows {
         long idleAtMs = NEVER;
         long observedAtMs = NEVER;
 
-        Partition(Checkpoint start) {
+        Partition(QueryCheckpoint start) {
             position = start.offset();
             timeMs = start.timeMs();
             countedUntil = start.countedUntil();
@@ -59,11 +59,11 @@ final class TumblingWindows {
     private final NavigableSet<Long> open = new TreeSet<>();
     private long writtenUntilMs;
 
-    TumblingWindows(WindowRules rules, Map<Integer, Checkpoint> starts) {
+    TumblingWindows(WindowRules rules, Map<Integer, QueryCheckpoint> starts) {
         this.rules = rules;
         starts.forEach((index, start) -> partitions.put(index, new Partition(start)));
         writtenUntilMs = starts.values().stream()
-                .mapToLong(Checkpoint::writtenUntilMs)
+                .mapToLong(QueryCheckpoint::writtenUntilMs)
                 .max()
                 .orElse(0);
     }
@@ -146,8 +146,8 @@ final class TumblingWindows {
         partitions.values().forEach(partition -> partition.firstRecords.remove(startMs));
     }
 
-    Map<Integer, Checkpoint> checkpoints() {
-        Map<Integer, Checkpoint> all = new HashMap<>();
+    Map<Integer, QueryCheckpoint> checkpoints() {
+        Map<Integer, QueryCheckpoint> all = new HashMap<>();
         partitions.forEach((index, partition) -> {
             FirstRecord first = partition.firstRecords.isEmpty()
                     ? new FirstRecord(partition.position, partition.timeMs)
@@ -155,7 +155,7 @@ final class TumblingWindows {
             long countedUntil = Math.max(partition.countedUntil, partition.position);
             all.put(
                     index,
-                    new Checkpoint(
+                    new QueryCheckpoint(
                             first.offset(), first.timeBeforeMs(), writtenUntilMs, countedUntil, partition.dropped));
         });
         return all;

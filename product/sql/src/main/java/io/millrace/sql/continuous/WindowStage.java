@@ -30,7 +30,7 @@ final class WindowStage implements Stage {
     private final EndProbe probe;
     private final TumblingWindows windows;
     private final NavigableMap<Long, WindowRecords> open = new TreeMap<>();
-    private Map<Integer, Checkpoint> written;
+    private Map<Integer, QueryCheckpoint> written;
     private long writtenNanos = System.nanoTime();
 
     WindowStage(
@@ -38,7 +38,7 @@ final class WindowStage implements Stage {
             Evaluation evaluation,
             WindowEvaluator evaluator,
             ContinuousClients clients,
-            Map<Integer, Checkpoint> starts) {
+            Map<Integer, QueryCheckpoint> starts) {
         this.rules = rules;
         this.evaluation = evaluation;
         this.evaluator = evaluator;
@@ -113,7 +113,7 @@ final class WindowStage implements Stage {
 
     /** The transaction begins with its first row. A large window is never computed within it, because it could time out. */
     @Override
-    public Map<Integer, Checkpoint> write(RowSink output) {
+    public Map<Integer, QueryCheckpoint> write(RowSink output) {
         long startNanos = System.nanoTime();
         boolean hasRoom = true;
         while (hasRoom && windows.nextComplete().isPresent()) {

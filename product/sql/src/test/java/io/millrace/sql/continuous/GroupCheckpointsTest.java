@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 class GroupCheckpointsTest {
     private static final WindowRules MINUTES = new WindowRules(60_000, 0, 1, 0);
     private static final Pipeline COUNT = new Pipeline("logs", "counts", "g", "query", MINUTES);
-    private static final Checkpoint STATE = new Checkpoint(7, 130_000, 120_000, 9, 2);
+    private static final QueryCheckpoint STATE = new QueryCheckpoint(7, 130_000, 120_000, 9, 2);
 
     private final Map<TopicPartition, OffsetAndMetadata> committed =
             new GroupCheckpoints(COUNT, Map.of(), 2).encode(Map.of(0, STATE));
@@ -24,8 +24,8 @@ class GroupCheckpointsTest {
         assertThat(group.wasAdded(1)).isFalse();
         assertThat(group.wasAdded(2)).isTrue();
         assertThat(group.decode(offset)).isEqualTo(STATE);
-        assertThat(group.decode(new OffsetAndMetadata(7))).isEqualTo(Checkpoint.at(7));
-        assertThat(group.decode(new OffsetAndMetadata(0, offset.metadata()))).isEqualTo(Checkpoint.at(0));
+        assertThat(group.decode(new OffsetAndMetadata(7))).isEqualTo(QueryCheckpoint.at(7));
+        assertThat(group.decode(new OffsetAndMetadata(0, offset.metadata()))).isEqualTo(QueryCheckpoint.at(0));
     }
 
     @Test

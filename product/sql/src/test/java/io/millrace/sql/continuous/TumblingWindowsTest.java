@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class TumblingWindowsTest {
     private static final WindowRules RULES = new WindowRules(100, 30, 1_000, 0);
-    private static final Map<Integer, Checkpoint> START = Map.of(0, Checkpoint.at(0), 1, Checkpoint.at(0));
+    private static final Map<Integer, QueryCheckpoint> START = Map.of(0, QueryCheckpoint.at(0), 1, QueryCheckpoint.at(0));
     private static final long NOW_MS = 1_000_000;
     private static final int RECORDS = 150;
 
@@ -55,7 +55,7 @@ class TumblingWindowsTest {
 
     private static Result runWithCrashes(long[][] times, Random random) {
         List<Set<String>> written = new ArrayList<>();
-        Map<Integer, Checkpoint> committed = START;
+        Map<Integer, QueryCheckpoint> committed = START;
         long nowMs = NOW_MS;
         while (committed.values().stream().anyMatch(checkpoint -> checkpoint.offset() < RECORDS)) {
             TumblingWindows process = new TumblingWindows(RULES, committed);

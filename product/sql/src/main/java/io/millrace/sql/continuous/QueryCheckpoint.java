@@ -9,8 +9,8 @@ package io.millrace.sql.continuous;
  * @param countedUntil the offset up to which {@code dropped} has counted
  * @param dropped the number of records that are in no window
  */
-record Checkpoint(long offset, long timeMs, long writtenUntilMs, long countedUntil, long dropped) {
-    static Checkpoint at(long offset) {
-        return new Checkpoint(offset, 0, 0, offset, 0);
+record QueryCheckpoint(long offset, long timeMs, long writtenUntilMs, long countedUntil, long dropped) {
+    static QueryCheckpoint at(long offset) {
+        return new QueryCheckpoint(offset, 0, 0, offset, 0);
     }
 }

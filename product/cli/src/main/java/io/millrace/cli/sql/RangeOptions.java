@@ -6,7 +6,7 @@ import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.PointOption;
 import io.millrace.sql.Engine;
-import io.millrace.sql.OffsetRanges;
+import io.millrace.sql.FetchedRanges;
 import io.millrace.sql.Query;
 import io.millrace.sql.RecordSource;
 import io.millrace.sql.TableUse;
@@ -59,7 +59,7 @@ final class RangeOptions {
                             table.latest() ? new StartPoint.Beginning() : start);
                     sources.put(
                             table,
-                            new OffsetRanges(
+                            new FetchedRanges(
                                     starts,
                                     ends,
                                     () -> new KafkaConsumer<>(config),

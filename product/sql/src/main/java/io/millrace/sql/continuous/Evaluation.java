@@ -33,7 +33,8 @@ public record Evaluation(
         return cause.kind() == QueryException.Kind.UNDECODABLE
                 ? cause
                 : QueryException.failed(
-                        "The query fails at " + place + ". " + String.valueOf(cause.getMessage()).replaceFirst("[.\\s]+$", "")
+                        "The query fails at " + place + ". "
+                                + String.valueOf(cause.getMessage()).replaceFirst("[.\\s]+$", "")
                                 + ". Correct it, for example with TRY_CAST, and start it again with the same --group.",
                         cause);
     }

@@ -11,16 +11,16 @@ import org.apache.kafka.clients.consumer.ConsumerRecords;
 /** Collects the records of one transaction for a query without windows. */
 final class RecordStage implements Stage {
     private static final long COLLECT_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(2);
-private static final long FIRST_BATCH_BYTES = 128 << 10;
+    private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FIRST_BATCH_BYTES = 128 << 10;
 
     private final RecordEvaluator evaluator;
     private final List<ConsumerRecord<byte[], byte[]>> collected = new ArrayList<>();
     private final Map<Integer, QueryCheckpoint> reached = new HashMap<>();
     private long heapBytes;
 
-/** Grows only while the query is quick. A batch that outlasts the poll interval could never be committed. */
-private long batchBytes = FIRST_BATCH_BYTES;
+    /** Grows only while the query is quick. A batch that outlasts the poll interval could never be committed. */
+    private long batchBytes = FIRST_BATCH_BYTES;
 
     private long writtenNanos = System.nanoTime();
 
@@ -46,9 +46,10 @@ private long batchBytes = FIRST_BATCH_BYTES;
     @Override
     public Map<Integer, QueryCheckpoint> write(RowSink output) {
         long startNanos = System.nanoTime();
-evaluator.run(collected, output);
-boolean isSlow = System.nanoTime() - startNanos > SLOW_NANOS;
-batchBytes = Math.clamp(isSlow ? heapBytes / 2 : Math.max(batchBytes, 4 * heapBytes), FIRST_BATCH_BYTES, HEAP_BYTES_MAX);
+        evaluator.run(collected, output);
+        boolean isSlow = System.nanoTime() - startNanos > SLOW_NANOS;
+        batchBytes = Math.clamp(
+                isSlow ? heapBytes / 2 : Math.max(batchBytes, 4 * heapBytes), FIRST_BATCH_BYTES, HEAP_BYTES_MAX);
         Map<Integer, QueryCheckpoint> checkpoints = Map.copyOf(reached);
         collected.clear();
         reached.clear();

@@ -15,7 +15,8 @@ import org.junit.jupiter.api.Test;
 
 class TumblingWindowsTest {
     private static final WindowRules RULES = new WindowRules(100, 30, 1_000, 0);
-    private static final Map<Integer, QueryCheckpoint> START = Map.of(0, QueryCheckpoint.at(0), 1, QueryCheckpoint.at(0));
+    private static final Map<Integer, QueryCheckpoint> START =
+            Map.of(0, QueryCheckpoint.at(0), 1, QueryCheckpoint.at(0));
     private static final long NOW_MS = 1_000_000;
     private static final int RECORDS = 150;
 

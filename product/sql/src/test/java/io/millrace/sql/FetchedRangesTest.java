@@ -12,11 +12,11 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
-class OffsetRangesTest {
+class FetchedRangesTest {
     private static final TopicPartition PARTITION = new TopicPartition("t", 0);
 
     private final MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("none");
-    private final RecordSource.Cursor cursor = new OffsetRanges(
+    private final RecordSource.Cursor cursor = new FetchedRanges(
                     Map.of(PARTITION, 5L), Map.of(PARTITION, 7L), () -> consumer, Duration.ofSeconds(1), () -> {})
             .open();
 

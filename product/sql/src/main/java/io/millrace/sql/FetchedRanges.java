@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param timeout for a pass that makes no progress
  * @param beforePoll throws to end a pass
  */
-public record OffsetRanges(
+public record FetchedRanges(
         Map<TopicPartition, Long> starts,
         Map<TopicPartition, Long> ends,
         Supplier<Consumer<byte[], byte[]>> consumers,

@@ -29,6 +29,12 @@ final class AnswerOk extends SimpleChannelInboundHandler<HttpObject> {
                 .sync();
     }
 
+    /** wrk resets its connections at the end, and reports all other failures itself. */
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
+        context.close();
+    }
+
     @Override
     protected void channelRead0(ChannelHandlerContext context, HttpObject part) {
         if (part instanceof LastHttpContent) {

@@ -25,8 +25,10 @@ final class HttpSending {
     ResultTable run() throws Exception {
         MeasuredCluster.requireFree(httpPort);
         MeasuredCluster.requireFree(nettyPort);
+        // Requests that are left when wrk ends must not create the deleted topic again.
         try (var cluster = new MeasuredCluster(
-                        BrokerProgram.millrace(false).with("http.listen=" + httpPort + "\n"),
+                        BrokerProgram.millrace(false)
+                                .with("http.listen=" + httpPort + "\nauto.create.topics.enable=false\n"),
                         Options.number("port"),
                         1);
                 var netty = new ServerProcesses(Options.path("data"), "netty")) {

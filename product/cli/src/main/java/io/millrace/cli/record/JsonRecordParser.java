@@ -47,7 +47,8 @@ import org.jspecify.annotations.Nullable;
  * timestamp               milliseconds since 1970, or "2026-01-31T12:00:00Z"
  * partition               a number
  * topic, offset           ignored, so that the output of {@code millrace consume --json} can be produced again
- * keyError, valueError    ignored, too, as are keyWarning and valueWarning
+ * keyError, valueError    ignored, too
+ * valueWarning            the same for keys. It marks a value that may be another message, and is rejected
  * valueSchemaId, ...Guid  the same for keys. They mark a decoded value, which needs a schema and is always taken as JSON
  * valueMessage            the same for keys. The Protobuf message, if it is not the first of its schema
  * keyDecodedFrom          marks a key whose text differs from its original bytes. It is rejected unless a schema encodes it
@@ -173,7 +174,8 @@ public final class JsonRecordParser implements RecordParser {
                     hasOffset |= name.equals("offset");
                     json.skipChildren();
                 }
-                case "keyError", "valueError", "keyWarning", "valueWarning" -> json.skipChildren();
+                case "keyError", "valueError" -> json.skipChildren();
+case "keyWarning", "valueWarning" -> throw new RecordFormatException("its original may be another message. Copy the record with 'millrace replay', or remove '" + name + "' to store it as shown");
                 case "keySchemaId", "keySchemaGuid", "valueSchemaId", "valueSchemaGuid" -> {
                     decoded.add(name.startsWith("key") ? RecordPart.KEY : RecordPart.VALUE);
                     json.skipChildren();

@@ -18,7 +18,7 @@ final class JsonOverlap {
     /** A field that tells branches apart is near the top, and recursive schemas have no end. */
     static final int DEPTH_MAX = 3;
 
-    private static final List<String> UNJUDGED = List.of("format", "not", "if", "contains");
+    private static final List<String> UNJUDGED = List.of("not", "if", "contains");
 
     private final LinkedSchema schema;
     private final LinkedSchema writer;

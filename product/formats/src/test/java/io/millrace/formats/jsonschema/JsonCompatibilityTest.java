@@ -54,6 +54,7 @@ class JsonCompatibilityTest {
             {'items':[{},{'type':'null'}]}  | {'items':[{}]}                  | Field '[1]'
             {'items':[{},{'type':'null'}]}  | {@2020,'prefixItems':[{}],'items':false} |
             {'uniqueItems':true}            | {}                              | uniqueItems
+            {'oneOf':[{'type':'string','format':'date'},{'type':'string','format':'date-time'}]} | {'type':'string','format':'date'} | branches 1 and 2
             {'oneOf':[{'type':'null'},{'type':'number'}]} | {'type':['null','integer']} |
             {'type':['null','number']}      | {'anyOf':[{'type':'null'},{'type':'integer'}]} |
             {'oneOf':[OPEN{'a':{'type':'null'}}},OPEN{'b':{'type':'null'}}}]} | {'oneOf':[OPEN{'b':{'type':'null'}}}]} | branches 1 and 2

@@ -44,6 +44,8 @@ class ImageTest {
                 .finish();
 
         assertThat(host.start("consume", "events", "--until-end").finish()).contains("zstd\nsnappy\n");
+        assertThat(host.start("sql", "SELECT upper(value) FROM events").finish())
+                .contains("ZSTD\n");
         broker.awaitOutput("Console: ");
         assertThat(host.beside("curl -fsS http://localhost:9080").finish()).contains("Millrace");
         Path process = Path.of("/proc/" + broker.forked().pid());

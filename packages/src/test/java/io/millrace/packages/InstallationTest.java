@@ -63,7 +63,7 @@ class InstallationTest {
 
     @Test
     void archiveRunsWithItsOwnRuntimeAndAotCache() throws Exception {
-        assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(140_000_000);
+        assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(160_000_000);
         run(UNPACK);
         run("test -s /tmp/millrace-*/licenses/netty.txt");
 
@@ -71,6 +71,7 @@ class InstallationTest {
             broker.awaitOutput("Console: http");
 
             assertThat(run(ImageTest.FIRST_RECORD)).contains("hello\n");
+            assertThat(run("millrace sql 'SELECT upper(value) FROM greetings'")).contains("HELLO\n");
             assertThat(broker.terminate()).doesNotContain("preparing fast starts");
         }
     }

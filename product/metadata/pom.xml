@@ -15,16 +15,16 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-system</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-protocol</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
     </dependency>
     <dependency>
       <groupId>org.pcollections</groupId>

@@ -15,10 +15,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>com.google.guava</groupId>
-      <artifactId>guava</artifactId>
-    </dependency>
-    <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-system</artifactId>
     </dependency>
@@ -29,6 +25,10 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-metadata</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.google.guava</groupId>
+      <artifactId>guava</artifactId>
     </dependency>
     <dependency>
       <!-- verifies JSON Web Tokens -->

@@ -8,6 +8,7 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Utils;
@@ -41,6 +42,17 @@ public final class RecordText {
         writePart(json, "key", array(fields.key()), key);
         writePart(json, "value", array(fields.value()), value);
         writeHeaders(json, fields.headers());
+        if (key != null && losesBytes(key, array(fields.key()))) {
+            json.writeStringField("keyDecodedFrom", key.format());
+        }
+    }
+
+    /** Tests if the output has neither the bytes of a key nor a schema for them. Compaction and partitioners compare those bytes. */
+    private static boolean losesBytes(DecodedBytes key, byte @Nullable [] bytes) {
+        return bytes != null
+                && key.schemaId() == null
+                && !key.format().equals(DecodedBytes.BINARY)
+                && !Arrays.equals(bytes, of(ByteBuffer.wrap(bytes), key));
     }
 
     /** A key or value as UTF-8: a string without quotes, bytes as {@code base64:...}, and the rest as JSON. Unchanged if it is not decoded. */

@@ -6,8 +6,6 @@ import io.millrace.formats.DecodedBytes;
 import io.millrace.formats.RecordText;
 import io.millrace.formats.registry.RecordPart;
 import java.io.Writer;
-import java.nio.ByteBuffer;
-import java.util.Arrays;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -32,18 +30,7 @@ public final class JsonFormatter implements RecordFormatter {
         JsonText.write(out, json -> {
             json.writeStartObject();
             RecordText.writeFields(json, consumed.topic(), CommandDecoding.fields(consumed), key, value);
-            if (key != null && losesBytes(key, consumed.key())) {
-                json.writeStringField("keyDecodedFrom", key.format());
-            }
             json.writeEndObject();
         });
-    }
-
-    /** Tests if the output has neither the bytes of a key nor a schema for them. Compaction and partitioners compare those bytes. */
-    private static boolean losesBytes(DecodedBytes key, byte @Nullable [] bytes) {
-        return bytes != null
-                && key.schemaId() == null
-                && !key.format().equals(DecodedBytes.BINARY)
-                && !Arrays.equals(bytes, RecordText.of(ByteBuffer.wrap(bytes), key));
     }
 }

@@ -22,11 +22,15 @@ final class Nginx implements AutoCloseable {
     private final ForkedCommand.Running nginx;
 
     Nginx(Path folder, int port, String locations) throws IOException {
+        this(folder, port, "", locations);
+    }
+
+    Nginx(Path folder, int port, String upstreams, String locations) throws IOException {
         boolean isOnPath = Prerequisite.isOnPath("nginx");
         if (!isOnPath) {
             Prerequisite.file(DEBIAN_PROGRAM, "nginx");
         }
-        Path config = Files.writeString(folder.resolve("nginx.conf"), config(port, locations));
+        Path config = Files.writeString(folder.resolve("nginx.conf"), config(port, upstreams, locations));
         String program = isOnPath ? "nginx" : DEBIAN_PROGRAM.toString();
         nginx = ForkedCommand.of(program, "-p", folder.toString(), "-c", config.toString(), "-e", "stderr")
                 .start();
@@ -41,7 +45,7 @@ final class Nginx implements AutoCloseable {
                 .untilAsserted(() -> new Socket(InetAddress.getLoopbackAddress(), port).close());
     }
 
-    private static String config(int port, String locations) {
+    private static String config(int port, String upstreams, String locations) {
         return """
         daemon off;
         master_process off;
@@ -54,12 +58,13 @@ final class Nginx implements AutoCloseable {
           fastcgi_temp_path fastcgi;
           scgi_temp_path scgi;
           uwsgi_temp_path uwsgi;
+          %s
           server {
             listen 127.0.0.1:%d;
             %s
           }
         }
-        """.formatted(port, locations);
+        """.formatted(upstreams, port, locations);
     }
 
     @Override

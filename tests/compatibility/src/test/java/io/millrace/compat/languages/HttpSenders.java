@@ -38,7 +38,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
  *
  * <p>Call {@link #awaitProgress} before and after a fault, and {@link #assertNothingIsMissing} at the end.
  */
-final class HttpSenders implements AutoCloseable {
+public final class HttpSenders implements AutoCloseable {
     private static final List<String> NAMES =
             List.of("curl", "alert", "syslog", "otlpjson", "otlpproto", "cebinary", "cestructured");
     private static final Pattern ID = Pattern.compile("\\b(" + String.join("|", NAMES) + ")-\\d+\\b");
@@ -61,7 +61,7 @@ final class HttpSenders implements AutoCloseable {
     private int round;
 
     /** Skips the test unless all programs are installed. */
-    static void requirePrograms() {
+    public static void requirePrograms() {
         Prerequisite.command("curl");
         Prerequisite.command(ALERTMANAGER);
         Prerequisite.file(TOOLS.resolve("usr/sbin/syslog-ng"), "syslog-ng, which './check --system' unpacks");
@@ -73,7 +73,7 @@ final class HttpSenders implements AutoCloseable {
      * @param url of the load balancer, without a path. The login's CA file has to trust it
      * @param clients of an administrator
      */
-    HttpSenders(Path folder, String url, Login login, JavaClients clients) throws IOException {
+    public HttpSenders(Path folder, String url, Login login, JavaClients clients) throws IOException {
         this.folder = Files.createDirectories(folder);
         this.login = login;
         this.clients = clients;
@@ -190,7 +190,7 @@ final class HttpSenders implements AutoCloseable {
     }
 
     /** Waits until each sender has a new event, and until all acknowledged ones are in the topic. */
-    void awaitProgress() {
+    public void awaitProgress() {
         Set<String> before = acknowledged();
         await().atMost(PATIENCE)
                 .untilAsserted(() -> assertThat(acknowledged().stream()
@@ -201,7 +201,7 @@ final class HttpSenders implements AutoCloseable {
         assertNothingIsMissing();
     }
 
-    void assertNothingIsMissing() {
+    public void assertNothingIsMissing() {
         Set<String> expected = acknowledged();
         await().atMost(PATIENCE)
                 .pollInterval(Duration.ofSeconds(1))

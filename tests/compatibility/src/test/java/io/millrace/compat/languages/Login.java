@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 
 /** A user of a listener with SASL_SSL, and the PEM file of the authority that has signed the brokers' certificates. */
-record Login(String user, String password, Path caFile) {
+public record Login(String user, String password, Path caFile) {
     /** Sets the environment variables that the drivers read. */
     ForkedCommand passTo(ForkedCommand driver) {
         environment().forEach(driver::environment);

@@ -39,7 +39,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /** Three brokers with SASL_SSL, certificates that the cluster issues, and ACLs. The administrator's client moves their leaders. */
-final class SecuredCluster implements AutoCloseable {
+public final class SecuredCluster implements AutoCloseable {
     static final int SIZE = 3;
 
     private final StartedCluster brokers;
@@ -59,7 +59,7 @@ final class SecuredCluster implements AutoCloseable {
     }
 
     /** @param settings those of a broker, by its id. All brokers have the same keys */
-    static SecuredCluster start(String name, IntFunction<Map<String, String>> settings) throws IOException {
+    public static SecuredCluster start(String name, IntFunction<Map<String, String>> settings) throws IOException {
         var all = new HashMap<>(settings.apply(0));
         all.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL");
         all.put("sasl.enabled.mechanisms", "SCRAM-SHA-256,SCRAM-SHA-512,PLAIN");
@@ -81,7 +81,7 @@ final class SecuredCluster implements AutoCloseable {
         return brokers.broker(0).home().resolve("data");
     }
 
-    StartedCluster brokers() {
+    public StartedCluster brokers() {
         return brokers;
     }
 
@@ -90,12 +90,12 @@ final class SecuredCluster implements AutoCloseable {
         return clients;
     }
 
-    Admin admin() {
+    public Admin admin() {
         return admin;
     }
 
     /** Creates a user who may read and write all topics, and join all groups. */
-    Login createUser(String user, String password) {
+    public Login createUser(String user, String password) {
         for (var mechanism : List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
             var credential = new UserScramCredentialUpsertion(user, new ScramCredentialInfo(mechanism, 4096), password);
             done(admin.alterUserScramCredentials(List.of(credential)).all());

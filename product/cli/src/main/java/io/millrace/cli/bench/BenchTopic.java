@@ -1,9 +1,9 @@
 package io.millrace.cli.bench;
 
-import io.millrace.broker.admin.FreeTopicOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
+import io.millrace.cli.topic.DeletedTopicsClient;
 import io.millrace.migration.admin.RequestRetries;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +20,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
@@ -32,17 +31,14 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  *
  * @param failoverTimeout time that the cluster gets to replace a leader or its controller
  */
-record BenchTopic(Admin admin, String name, Uuid id, Duration failoverTimeout) {
+record BenchTopic(Admin admin, String name, Duration failoverTimeout) {
     static String randomName() {
         return "millrace-bench-" + UUID.randomUUID();
     }
 
     static BenchTopic create(Admin admin, NewTopic topic, Duration failoverTimeout) {
-        return new BenchTopic(
-                admin,
-                topic.name(),
-                AdminCommand.await(admin.createTopics(List.of(topic)).topicId(topic.name())),
-                failoverTimeout);
+        AdminCommand.await(admin.createTopics(List.of(topic)).all());
+        return new BenchTopic(admin, topic.name(), failoverTimeout);
     }
 
     List<TopicPartitionInfo> partitions() {
@@ -105,8 +101,7 @@ record BenchTopic(Admin admin, String name, Uuid id, Duration failoverTimeout) {
         try {
             unlessGone(
                     () -> AdminCommand.await(admin.deleteTopics(List.of(name)).all()));
-            unlessGone(() -> AdminCommand.operations(admin)
-                    .find(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(id.toString())));
+            unlessGone(() -> new DeletedTopicsClient(admin).freeAll(name));
         } catch (KafkaException e) {
             throw CliException.failed(
                     "Cannot delete the topic of the measurement. "
@@ -116,7 +111,7 @@ record BenchTopic(Admin admin, String name, Uuid id, Duration failoverTimeout) {
         }
     }
 
-    /** An earlier attempt may have succeeded, and not every cluster keeps deleted topics. */
+    /** An earlier attempt may have succeeded. */
     private void unlessGone(Runnable deletion) {
         RequestRetries.call(failoverTimeout, () -> {
             try {

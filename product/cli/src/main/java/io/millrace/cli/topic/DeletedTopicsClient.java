@@ -23,6 +23,11 @@ public record DeletedTopicsClient(Admin admin) {
                 .toList();
     }
 
+    /** Frees all deleted topics with this name. */
+    public void freeAll(String topic) {
+        named(topic).forEach(row -> free(row.topicId()));
+    }
+
     void restore(String topicId, String name) {
         AdminCommand.operations(admin).call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name));
     }

@@ -175,7 +175,10 @@ public final class JsonRecordParser implements RecordParser {
                     json.skipChildren();
                 }
                 case "keyError", "valueError" -> json.skipChildren();
-case "keyWarning", "valueWarning" -> throw new RecordFormatException("its original may be another message. Copy the record with 'millrace replay', or remove '" + name + "' to store it as shown");
+                case "keyWarning", "valueWarning" ->
+                    throw new RecordFormatException(
+                            "its original may be another message. Copy the record with 'millrace replay', or remove '"
+                                    + name + "' to store it as shown");
                 case "keySchemaId", "keySchemaGuid", "valueSchemaId", "valueSchemaGuid" -> {
                     decoded.add(name.startsWith("key") ? RecordPart.KEY : RecordPart.VALUE);
                     json.skipChildren();

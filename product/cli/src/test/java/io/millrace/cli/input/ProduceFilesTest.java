@@ -221,8 +221,9 @@ class ProduceFilesTest {
         cluster.run("produce after --schema after --message Refunded --file " + write("f", "{}"));
         assertThat(cluster.run("consume after --decode --json --until-end"))
                 .contains("is shown as Order.Refunded", "\"valueWarning\":\"The record may be");
-var uncertain = write("f", jsonLines("after --decode").getFirst());
-assertThat(cluster.run(ExitCode.USAGE, "produce after --schema after --format json --file " + uncertain)).contains("remove 'valueWarning'");
+        var uncertain = write("f", jsonLines("after --decode").getFirst());
+        assertThat(cluster.run(ExitCode.USAGE, "produce after --schema after --format json --file " + uncertain))
+                .contains("remove 'valueWarning'");
         assertThat(cluster.run("schema register after " + write("o.proto", file.formatted(nested, map))))
                 .contains("Registered version 2")
                 .doesNotContain("Declare");

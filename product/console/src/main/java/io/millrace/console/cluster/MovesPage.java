@@ -78,7 +78,7 @@ public record MovesPage(ConsoleView view) {
         Progress last = plans.isEmpty() ? Progress.NONE : plans.getLast();
         String failure = last.state() == State.ENDED && last.remaining() > 0
                 ? last.remaining() + " of " + last.total()
-                        + " moves were given up, because a broker was not running, or the replicas had changed"
+                        + " moves were given up, because a client cancelled them, a broker was not running, or the replicas had changed"
                 : null;
         return new JsonObject()
                 .put("planned", running.stream().mapToInt(Progress::total).sum())

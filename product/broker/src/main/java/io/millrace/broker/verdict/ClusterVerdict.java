@@ -84,6 +84,6 @@ public final class ClusterVerdict {
                         .map(LagRow::group)
                         .distinct(),
                 "'millrace group lag GROUP' names the partitions.");
-        return "No group is " + behind + '.';
+        return "No group that this user may describe is " + behind + '.';
     }
 }

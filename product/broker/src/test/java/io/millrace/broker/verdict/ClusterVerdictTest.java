@@ -55,6 +55,11 @@ class ClusterVerdictTest {
     }
 
     @Test
+    void claimsNothingAboutHiddenGroups() {
+        assertThat(findings(Level.OK)).anyMatch(text -> text.startsWith("consumers: No group that this user may"));
+    }
+
+    @Test
     void replicasThatAreBeingAddedAreNoProblem() {
         partition = partition("t", false, List.of(1));
         assertThat(findings(Level.ERROR, Level.WARNING))

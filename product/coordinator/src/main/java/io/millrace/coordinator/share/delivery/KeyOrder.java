@@ -3,6 +3,7 @@ package io.millrace.coordinator.share.delivery;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -34,6 +35,19 @@ final class KeyOrder {
         KeyQueue queue = byKey.computeIfAbsent(key, _ -> new KeyQueue(key, offset));
         byOffset.put(offset, queue);
         return queue.head != offset && queue.behind.add(offset);
+    }
+
+    /** The head of the key of a record that has been added. */
+    long headOf(long offset) {
+        return Objects.requireNonNull(byOffset.get(offset)).head;
+    }
+
+    /** Makes a record that waits the head of its key. The previous head waits instead. */
+    void promote(Long offset) {
+        KeyQueue queue = Objects.requireNonNull(byOffset.get(offset));
+        queue.behind.remove(offset);
+        queue.behind.add(queue.head);
+        queue.head = offset;
     }
 
     /** Removes records, and reports each offset that becomes a head. */

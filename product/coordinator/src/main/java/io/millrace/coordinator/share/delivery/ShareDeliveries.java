@@ -98,7 +98,9 @@ public final class ShareDeliveries {
 
     /** The offset from which a member should read next. */
     public long nextOffset() {
-        return Math.min(window.firstAvailable(), waits.firstUnexamined());
+        return waits.knowsLockedKeys()
+                ? Math.min(window.firstAvailable(), waits.firstUnexamined())
+                : waits.firstUnexamined();
     }
 
     /** Whether a member might get records now, if the log has any before this offset. */
@@ -154,7 +156,7 @@ public final class ShareDeliveries {
         Selection selection =
                 new Selection(window, limits.deliveriesMax(), isExact ? Math.min(recordsMax, lockable) : lockable);
         scan(read, now, batch -> {
-            if (batch.isDeliverable()) {
+            if (batch.isDeliverable() && waits.knowsLockedKeys()) {
                 offer(selection, batch);
             }
             return !selection.isFull() && selection.count() < recordsMax;

@@ -37,6 +37,9 @@ final class WaitingRecords {
     private WaitPolicy policy = WaitPolicy.NONE;
     private long nextDueMs = Long.MAX_VALUE;
 
+    /** A member may have records up to this offset whose keys had to be read again. */
+    private long lastLockWithoutKey = -1;
+
     WaitingRecords(DeliveryWindow window) {
         this.window = window;
     }
@@ -79,6 +82,17 @@ final class WaitingRecords {
                 : unexamined.all().iterator().next().first();
     }
 
+    /** Whether the keys of all records that members may have are known. Until then, any other record could share its key with one. */
+    boolean knowsLockedKeys() {
+        return firstUnexamined() > lastLockWithoutKey;
+    }
+
+    /** The wait of a record that the previous leader had locked starts in the future, when that lock ends. */
+    private static boolean mayBeLocked(Delivery state, long nowMs) {
+        return state instanceof Acquired
+                || (state instanceof Waiting waiting && waiting.count() > 0 && waiting.sinceMs() > nowMs);
+    }
+
     /** Examines the records of a range that are in the window, and adds those behind it while there is room. */
     void examine(long first, long last, LongFunction<RecordFacts> facts, BooleanSupplier hasRoom, Timestamps now) {
         for (Range<Boolean> range : unexamined.between(first, last)) {
@@ -95,6 +109,9 @@ final class WaitingRecords {
     private void examine(long offset, RecordFacts record, Timestamps now) {
         String key = record.key();
         boolean isHeld = policy.isKeyOrdered() && key != null && keys.add(offset, key);
+        if (isHeld && mayBeLocked(window.at(offset), now.steadyMs())) {
+            overtakeUndeliveredHead(offset);
+        }
         if (!(window.at(offset) instanceof Available state)) {
             return;
         }
@@ -107,6 +124,18 @@ final class WaitingRecords {
             }
         }
         window.set(offset, offset, isHeld ? new Held(state.count(), state.batch()) : state);
+    }
+
+    /** A locked record stays the head of its key although a redrive has returned an earlier one. */
+    private void overtakeUndeliveredHead(long offset) {
+        long head = keys.headOf(offset);
+        Delivery state = window.at(head);
+        if (state instanceof Available(int count, InFlightBatch batch) && count == 0) {
+            keys.promote(offset);
+            window.set(head, head, new Held(count, batch));
+        } else if (state instanceof Waiting waiting && waiting.count() == 0) {
+            keys.promote(offset);
+        }
     }
 
     /** Schedules the next delivery of records whose delivery has failed. */
@@ -142,7 +171,13 @@ final class WaitingRecords {
 
     void endDueWaits(long nowMs) {
         nextDueMs = Long.MAX_VALUE;
+        lastLockWithoutKey = -1;
         for (Range<Delivery> range : List.copyOf(window.all())) {
+            if (policy.isKeyOrdered()
+                    && mayBeLocked(range.value(), nowMs)
+                    && !unexamined.between(range.first(), range.last()).isEmpty()) {
+                lastLockWithoutKey = range.last();
+            }
             if (range.value() instanceof Waiting waiting) {
                 if (dueMs(waiting) <= nowMs) {
                     endWait(range.first(), range.last(), new Available(waiting.count(), waiting.batch()));

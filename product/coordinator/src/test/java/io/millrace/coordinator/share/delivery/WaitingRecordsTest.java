@@ -188,6 +188,41 @@ class WaitingRecordsTest {
     }
 
     @Test
+    void redrivenRecordWaitsForTheLockOfItsKeyAfterFailovers() {
+        redriveFirstRecordWhileSecondIsLocked();
+        failOver();
+        assertThat(fetch()).isEmpty();
+        failOver();
+        append("b");
+        assertThat(fetchOneRecordPerRead()).containsExactly(2L);
+        acknowledge(Acknowledgement.ACCEPT, List.of(2L));
+
+        nowMs += LOCK_MS;
+        assertThat(fetch()).containsExactly(1L);
+        acknowledge(Acknowledgement.ACCEPT, List.of(1L));
+        assertThat(fetch()).containsExactly(0L);
+    }
+
+    @Test
+    void redrivenRecordWaitsForTheLockOfItsKeyAfterTheDelayHasChanged() {
+        redriveFirstRecordWhileSecondIsLocked();
+        nowMs += 1_000;
+        use(new WaitPolicy(0, 0, 1, true, 100));
+
+        assertThat(fetchOneRecordPerRead()).isEmpty();
+        acknowledge(Acknowledgement.ACCEPT, List.of(1L));
+        assertThat(fetch()).containsExactly(0L);
+    }
+
+    private void redriveFirstRecordWhileSecondIsLocked() {
+        use(new WaitPolicy(0, 0, 0, true, 100));
+        append("aa");
+        acknowledge(Acknowledgement.REJECT, fetch());
+        assertThat(fetch()).containsExactly(1L);
+        assertThat(deliveries.redrive(0)).isTrue();
+    }
+
+    @Test
     void redriveContinuesWhereAFullWindowHasStoppedIt() {
         append("abcde");
         deliveries = new ShareDeliveries(
@@ -235,10 +270,20 @@ class WaitingRecordsTest {
         if (!deliveries.hasDeliverable(log.size())) {
             return List.of();
         }
+        return acquireUpTo(log.size() - 1L);
+    }
+
+    private List<Long> fetchOneRecordPerRead() {
+        List<Long> offsets = new ArrayList<>();
+        while (deliveries.hasDeliverable(log.size())) {
+            offsets.addAll(acquireUpTo(deliveries.nextOffset()));
+        }
+        return offsets;
+    }
+
+    private List<Long> acquireUpTo(long lastOffset) {
         var read = new LogRead(
-                deliveries.nextOffset(),
-                List.of(new ReadBatch(0, log.size() - 1L, true)),
-                offset -> log.get((int) offset));
+                deliveries.nextOffset(), List.of(new ReadBatch(0, lastOffset, true)), offset -> log.get((int) offset));
         return deliveries.acquire("m", read, 500, false, now()).stream()
                 .flatMap(range -> LongStream.rangeClosed(range.firstOffset(), range.lastOffset())
                         .boxed())

@@ -124,6 +124,18 @@ class QueueCommandsTest {
     }
 
     @Test
+    void warnsIfRetentionDeletesJobsWhileTheyWait() {
+        String create = "queue create late --topic late ";
+        String warning = "deletes it after 604800000 ms";
+
+        assertThat(commands.run(create + "--delay 7d")).contains("can wait 605311000 ms", warning);
+        assertThat(commands.run(create + "--delay 6d")).doesNotContain(warning);
+        assertThat(commands.run(create + "--delay 0 --backoff 1d")).contains(warning);
+        commands.run("config set --topic late retention.ms=-1");
+        assertThat(commands.run(create + "--delay 7d")).doesNotContain("deletes it");
+    }
+
+    @Test
     void invalidOptionsCreateNothing() {
         assertThat(commands.run(ExitCode.USAGE, "queue create bad --topic bad --backoff 5"))
                 .contains("--backoff");

@@ -3,7 +3,9 @@ package io.millrace.cli.group;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
+import io.millrace.coordinator.share.delivery.WaitPolicy;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
+import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import java.util.ArrayList;
@@ -13,8 +15,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -25,6 +29,7 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -110,6 +115,9 @@ final class QueueCreateCommand extends AdminCommand {
             enable(admin, letters);
         }
         set(admin, resource, settings, false);
+        if (topic != null) {
+            warnOfRetention(admin, topic, totalWaitMs(settings));
+        }
         var text = new StringBuilder();
         created.forEach(name -> text.append("Created topic " + name + ".\n"));
         text.append("Group " + group + " has these settings:\n");
@@ -117,6 +125,44 @@ final class QueueCreateCommand extends AdminCommand {
         text.append(
                 "Try it: millrace consume " + Objects.requireNonNullElse(topic, "TOPIC") + " --share " + group + '\n');
         printTextOrJson(text.toString(), JsonText.object("group", group, "created", created, "config", settings));
+    }
+
+    /** The time from the timestamp of a record to its last attempt, if each attempt fails at once. */
+    private static long totalWaitMs(Map<String, String> settings) {
+        ToLongFunction<ConfigKey> value =
+                key -> Long.parseLong(Objects.requireNonNull(settings.getOrDefault(key.name(), key.defaultValue()))
+                        .strip());
+        var policy = new WaitPolicy(
+                value.applyAsLong(Queues.BACKOFF_MS),
+                value.applyAsLong(Queues.BACKOFF_MAX_MS),
+                value.applyAsLong(Queues.DELAY_MS),
+                false,
+                1);
+        return IntStream.range(
+                        0,
+                        Integer.parseInt(
+                                Objects.requireNonNull(settings.get(ATTEMPTS)).strip()))
+                .mapToLong(policy::waitMs)
+                .sum();
+    }
+
+    private void warnOfRetention(Admin admin, String jobs, long waitMs) {
+        Config config;
+        try {
+            config = config(admin, new ConfigResource(ConfigResource.Type.TOPIC, jobs));
+        } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
+            warn("Cannot check that topic " + jobs + " keeps jobs while they wait: " + e.getMessage());
+            return;
+        }
+        long retentionMs =
+                Long.parseLong(config.get(TopicConfig.RETENTION_MS_CONFIG).value());
+        boolean deletes =
+                config.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_DELETE);
+        if (deletes && retentionMs >= 0 && retentionMs <= waitMs) {
+            warn("A job can wait " + waitMs + " ms, but topic " + jobs + " deletes it after " + retentionMs
+                    + " ms, without a dead letter. Keep it longer: millrace config set --topic " + jobs
+                    + " retention.ms=" + (waitMs + retentionMs));
+        }
     }
 
     private void requireShareGroup(Admin admin) {

@@ -84,6 +84,35 @@ class ConfigChangePlannerTest {
     }
 
     @Test
+    void refusesKeysOfQueuesBelowTheirFeatureLevel() {
+        ClusterImage older = CommandProcessor.apply(
+                        ClusterImage.EMPTY, new MetadataCommand.CreateCluster(new Uuid(1, 1), FeatureLevel.QUEUES - 1))
+                .image();
+        var group = new ConfigResource(ConfigResource.Type.GROUP, "g");
+
+        Map.of(
+                        "share.retry.backoff.ms",
+                        "1",
+                        "share.retry.backoff.max.ms",
+                        "1",
+                        "share.delivery.delay.ms",
+                        "1",
+                        "share.delivery.order",
+                        "key",
+                        "share.partition.max.waiting.records",
+                        "1")
+                .forEach((key, value) -> {
+                    List<Op> set = List.of(op(key, OpType.SET, value));
+                    assertThatThrownBy(() -> planner.incremental(older, group, set))
+                            .hasMessageContaining(key + " needs feature level 9");
+                    assertThat(planner.incremental(image(Map.of()), group, set).set())
+                            .containsEntry(key, value);
+                });
+        Op ofKafka = op("share.delivery.count.limit", OpType.SET, "3");
+        assertThat(planner.incremental(older, group, List.of(ofKafka)).set()).containsKey(ofKafka.name());
+    }
+
+    @Test
     void checksClientMetricsSubscriptions() {
         ConfigResource subscription = new ConfigResource(ConfigResource.Type.CLIENT_METRICS, "s");
         ConfigChange change = planner.incremental(

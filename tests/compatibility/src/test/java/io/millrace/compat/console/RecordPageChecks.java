@@ -3,6 +3,7 @@ package io.millrace.compat.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
@@ -22,6 +23,8 @@ import java.time.ZoneOffset;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -108,16 +111,26 @@ abstract class RecordPageChecks {
     }
 
     private int register(String subject, String schema) throws IOException, InterruptedException {
+        return post(
+                        "registry/subjects/" + subject + "/versions",
+                        "application/vnd.schemaregistry.v1+json",
+                        Map.of("schema", schema))
+                .path("id")
+                .asInt();
+    }
+
+    private JsonNode post(String path, String contentType, Map<String, ?> body)
+            throws IOException, InterruptedException {
         ObjectMapper json = new ObjectMapper();
-        HttpRequest request = HttpRequest.newBuilder(URI.create(address + "registry/subjects/" + subject + "/versions"))
-                .header("Content-Type", "application/vnd.schemaregistry.v1+json")
-                .POST(HttpRequest.BodyPublishers.ofString(json.writeValueAsString(Map.of("schema", schema))))
+        HttpRequest request = HttpRequest.newBuilder(URI.create(address + path))
+                .header("Content-Type", contentType)
+                .POST(HttpRequest.BodyPublishers.ofString(json.writeValueAsString(body)))
                 .build();
         try (HttpClient http =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             HttpResponse<String> response = http.send(request, HttpResponse.BodyHandlers.ofString());
             assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
-            return json.readTree(response.body()).path("id").asInt();
+            return json.readTree(response.body());
         }
     }
 
@@ -193,6 +206,70 @@ abstract class RecordPageChecks {
         return browser.evaluate(
                         "[...document.querySelectorAll('button.record')].map(cell => cell.innerText.trim()).join()")
                 .asText();
+    }
+
+    @Test
+    void showsWaitingRecordsAndRedrivesDeadLetters() throws Exception {
+        String topic = clients.createTopic("jobs", 1);
+        ForkedCommand.of(
+                        Checkout.root().resolve("millrace").toString(),
+                        "queue",
+                        "create",
+                        "retried",
+                        "--backoff",
+                        "1h",
+                        "--order",
+                        "key",
+                        "--timeout",
+                        "60",
+                        "--bootstrap",
+                        broker.bootstrap())
+                .timeout(JavaClients.LIMIT)
+                .run()
+                .assertSucceeded();
+        try (var producer = clients.producer()) {
+            for (String key : List.of("rejected", "<b>slow", "<b>slow", "<b>slow")) {
+                producer.send(new ProducerRecord<>(topic, key, "job")).get();
+            }
+        }
+        assertThat(settleNextJob(topic, "reject")).isZero();
+        assertThat(settleNextJob(topic, "release")).isOne();
+
+        browser.open(address + "#/group/retried");
+        browser.awaitText("Waiting for a time or a key");
+        browser.awaitText("<b>slow (2)");
+        try (var admin = clients.admin()) {
+            await("the dead letter")
+                    .atMost(JavaClients.LIMIT)
+                    .untilAsserted(() -> assertThat(
+                                    admin.listShareGroupOffsets(Map.of("retried", new ListShareGroupOffsetsSpec()))
+                                            .partitionsToOffsetInfo("retried")
+                                            .get()
+                                            .values())
+                            .map(SharePartitionOffsetInfo::startOffset)
+                            .containsExactly(1L));
+        }
+        browser.press("Redrive dead letters");
+        browser.press("Preview");
+        browser.awaitText("To give back");
+        browser.awaitText("1\t0\t0\t0");
+        browser.press("Apply");
+        browser.awaitText("The redrive has ended");
+        browser.awaitText("1\t0\t0\t0");
+        browser.press("Close");
+        assertThat(settleNextJob(topic, "accept")).isZero();
+    }
+
+    /** Returns the offset of the job. */
+    private long settleNextJob(String topic, String action) throws IOException, InterruptedException {
+        JsonNode job = await().atMost(JavaClients.LIMIT)
+                .ignoreExceptionsInstanceOf(AssertionError.class)
+                .until(
+                        () -> post("v1/queues/retried/receive?wait=5s&topic=" + topic, "application/json", Map.of())
+                                .at("/records/0"),
+                        JsonNode::isObject);
+        post("v1/queues/retried/" + action, "application/json", Map.of("receipts", List.of(job.required("receipt"))));
+        return job.required("offset").asLong();
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -90,6 +91,36 @@ class SqlCommandTest {
         } finally {
             producer.close(Duration.ZERO);
         }
+    }
+
+    @Test
+    void timeRangesIgnoreTheTimestampsOfTransactionMarkers() {
+        commands.run("topic create replayed -c retention.ms=-1");
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of(
+                        "bootstrap.servers", InProcessCommands.address(broker), "transactional.id", "replay"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            for (long second = 1; second <= 5; second++) {
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>("replayed", 0, second * 1000, null, "at" + second));
+                producer.commitTransaction();
+            }
+        }
+        String range = " --from 1970-01-01T00:00:03Z --to 1970-01-01T00:00:05Z";
+        assertThat(commands.run("sql --json" + range, "SELECT list(value) FROM replayed"))
+                .contains("[\"at3\",\"at4\"]");
+        assertThat(commands.run("consume replayed" + range))
+                .contains("at3", "at4")
+                .doesNotContain("at2", "at5");
+        assertThat(commands.run("consume replayed --from 1d --to end")).doesNotContain("at5");
+    }
+
+    @Test
+    void readsQueryFilesInUtf16() throws IOException {
+        Path query = Files.writeString(files.resolve("wide.sql"), "SELECT 'é' a", StandardCharsets.UTF_16);
+        assertThat(commands.run("sql --json --file " + query)).contains("{\"a\":\"é\"}");
     }
 
     @Test

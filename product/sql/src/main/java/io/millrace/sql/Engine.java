@@ -27,7 +27,8 @@ public final class Engine implements AutoCloseable {
     /** Each thread needs buffers that cannot be spilled. */
     private static final long MEMORY_BYTES_PER_THREAD = 128L << 20;
 
-    private static final Pattern MISTAKE = Pattern.compile("(Parser|Binder|Catalog) Error");
+    private static final Pattern MISTAKE =
+            Pattern.compile("(Parser|Binder|Catalog) Error|Invalid Input Error: .* must be a STRUCT");
 
     private final Connection connection;
     private final @Nullable SpillDirectory spill;

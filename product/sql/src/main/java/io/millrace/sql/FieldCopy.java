@@ -44,14 +44,12 @@ final class FieldCopy {
             throws IOException, SchemaMismatchException {
         JsonToken token = json.currentToken();
         boolean whole = inWhole || shape == null || shape.isUsedWhole();
-        if (shape != null
-                && shape.hasNamedFields()
-                && token != JsonToken.START_OBJECT
-                && token != JsonToken.VALUE_NULL) {
+        if (shape != null && shape.needsObject() && token != JsonToken.START_OBJECT && token != JsonToken.VALUE_NULL) {
             if (whole || isRoot) {
                 throw new SchemaMismatchException(
                         "The query reads fields of " + shape.path() + ", which is not an object here");
             }
+            observe(shape, Traits.WITHOUT_FIELDS, 0, 0);
             json.skipChildren();
             token = JsonToken.VALUE_NULL;
         }

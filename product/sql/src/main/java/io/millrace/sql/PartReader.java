@@ -44,12 +44,14 @@ final class PartReader {
                     .build())
             .build();
 
+    private final String topic;
     private final RecordPart part;
     private final RecordDecoding decoding;
     private final Decoding chosen;
     private final Shape shape;
 
     PartReader(RecordPart part, RecordDecoding decoding, TableUse use) {
+        this.topic = use.topic();
         this.part = part;
         this.decoding = decoding;
         this.chosen = part == RecordPart.KEY ? decoding.key() : decoding.value();
@@ -67,8 +69,13 @@ final class PartReader {
         return shape.type(unknown);
     }
 
-    synchronized void warnings(Consumer<String> warnings) {
-        shape.warnings(warnings);
+    synchronized void warnings(WarningKind kind, Consumer<String> warnings) {
+        Consumer<String> withTopic = text -> warnings.accept("In topic '" + topic + "', " + text);
+        if (kind == WarningKind.MISSING_FIELD) {
+            shape.warnOfMissingFields(withTopic);
+        } else {
+            shape.warnOfTypes(withTopic);
+        }
     }
 
     /**
@@ -130,7 +137,7 @@ final class PartReader {
 
     private synchronized String binary(byte[] bytes, ConsumerRecord<byte[], byte[]> record)
             throws SchemaMismatchException {
-        if (shape.hasNamedFields()) {
+        if (shape.needsObject()) {
             throw new SchemaMismatchException(
                     "The query reads its fields, but it is neither JSON nor a record with a schema id");
         }

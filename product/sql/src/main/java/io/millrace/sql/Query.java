@@ -63,6 +63,12 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
                 || tree.findValuesAsText("function_name").contains("typeof");
     }
 
+    /** The query names a topic or a common table more than once. */
+    boolean repeatsTable() {
+        List<String> names = tree.findValuesAsText("table_name");
+        return names.stream().distinct().count() < names.size();
+    }
+
     /** Fields can become columns, so an unknown column may be a field of a later record. */
     boolean expandsFields() {
         return tree.findValuesAsText("class").contains("STAR")

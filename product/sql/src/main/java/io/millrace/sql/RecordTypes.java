@@ -4,6 +4,7 @@ import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,6 +56,32 @@ public final class RecordTypes {
             return infer(entry);
         }
         return byLayout.computeIfAbsent(layout.toString(), _ -> infer(entry));
+    }
+
+    /** Returns a warning for each used field that none of these records has. */
+    public List<String> missingFields(List<ConsumerRecord<byte[], byte[]>> records) {
+        List<String> warnings = new ArrayList<>();
+        for (PartReader reader : newReaders()) {
+            for (ConsumerRecord<byte[], byte[]> entry : records) {
+                if (!addFields(reader, entry)) {
+                    break;
+                }
+            }
+            reader.warnings(WarningKind.MISSING_FIELD, warnings::add);
+        }
+        return warnings;
+    }
+
+    /** Returns false if the reader can take no more fields. */
+    private static boolean addFields(PartReader reader, ConsumerRecord<byte[], byte[]> entry) {
+        try {
+            reader.read(entry);
+            return true;
+        } catch (SchemaMismatchException reportedByTheQuery) {
+            return true;
+        } catch (QueryException tooManyFields) {
+            return false;
+        }
     }
 
     private String infer(ConsumerRecord<byte[], byte[]> entry) {

@@ -37,6 +37,7 @@ final class Shape {
     private volatile int scale;
     private boolean usedWhole;
     private boolean hasNamedFields;
+    private boolean isExpanded;
     private int nestedFields;
     private String firstConflict = "";
 
@@ -53,6 +54,10 @@ final class Shape {
             return;
         }
         String step = path.getFirst();
+        if (step.equals(TableUse.ALL_FIELDS)) {
+            isExpanded = true;
+            return;
+        }
         boolean isElement = step.equals(TableUse.ELEMENT);
         Shape next = isElement ? addElement() : addField(step);
         if (!next.name.equals(step)) {
@@ -68,8 +73,8 @@ final class Shape {
         return usedWhole;
     }
 
-    boolean hasNamedFields() {
-        return hasNamedFields;
+    boolean needsObject() {
+        return hasNamedFields || isExpanded;
     }
 
     /** The values are passed on as text, so their fields need no types. */
@@ -138,7 +143,7 @@ final class Shape {
                 .findFirst();
         if (inner.isPresent()) {
             inner.get().shrink();
-        } else if (hasNamedFields) {
+        } else if (needsObject()) {
             throw QueryException.failed(
                     path() + " has more than " + FIELDS_MAX
                             + " different fields. Select single fields of it, or valueText.",
@@ -165,7 +170,7 @@ final class Shape {
     }
 
     void widen(int valueTraits, int valueDigits, int valueScale, String place) {
-        if (!Traits.isMixed(traits)) {
+        if (!Traits.isMixed(traits) && !Traits.has(traits, Traits.WITHOUT_FIELDS)) {
             firstConflict = place;
         }
         if (parent != null && parent.element != this) {
@@ -201,7 +206,11 @@ final class Shape {
     }
 
     /** Describes each type that the user may not expect. */
-    void warnings(Consumer<String> warnings) {
+    void warnOfTypes(Consumer<String> warnings) {
+        if (Traits.has(traits, Traits.WITHOUT_FIELDS)) {
+            warnings.accept(path() + " is not an object in some records (see " + firstConflict
+                    + "). Its fields are NULL there.");
+        }
         if (Traits.has(traits, Traits.WIDE)) {
             warnings.accept(path() + " is JSON text, because it has too many different fields.");
         } else if (Traits.isMixed(traits)) {
@@ -213,16 +222,26 @@ final class Shape {
             warnings.accept(path() + " is truncated to microseconds, because it has years before 1678 or after 2261.");
         } else if (traits != 0) {
             fields.forEach((original, field) -> {
-                if (field.traits == 0 && !Traits.has(traits, Traits.MAP)) {
-                    warnings.accept(
-                            field.path()
-                                    + " is NULL, because no record that was read has this field. Names of fields are case-sensitive.");
-                } else if (!original.equals(field.name)) {
+                if (!original.equals(field.name)) {
                     warnings.accept(field.path() + " is the field '" + original
                             + "', whose name SQL cannot tell from another.");
                 }
             });
-            children().forEach(child -> child.warnings(warnings));
+            children().forEach(child -> child.warnOfTypes(warnings));
         }
+    }
+
+    void warnOfMissingFields(Consumer<String> warnings) {
+        if (traits == 0 || isText()) {
+            return;
+        }
+        for (Shape field : fields.values()) {
+            if (field.traits == 0 && !Traits.has(traits, Traits.MAP)) {
+                warnings.accept(
+                        field.path()
+                                + " is NULL, because no record that was read has this field. Names of fields are case-sensitive.");
+            }
+        }
+        children().forEach(child -> child.warnOfMissingFields(warnings));
     }
 }

@@ -154,6 +154,7 @@ final class TableFinder {
             }
         } else if (!node.path("relation_name").asText().isEmpty()) {
             use(List.of(node.path("relation_name").asText()), scope);
+            use(List.of(node.path("relation_name").asText(), TableUse.ALL_FIELDS), scope);
         } else if (kind.equals("STAR") || kind.equals("POSITIONAL_REFERENCE")) {
             scope.sources().forEach(TableFinder::useAll);
         }

@@ -13,6 +13,9 @@ public record TableUse(String topic, boolean latest, Set<List<String>> paths) {
     /** The step of a path from a list to its elements. */
     static final String ELEMENT = "[]";
 
+    /** The last step of {@code value.*}. */
+    static final String ALL_FIELDS = "\0*";
+
     static final String LATEST_SCHEMA = "latest";
 
     boolean uses(String column) {

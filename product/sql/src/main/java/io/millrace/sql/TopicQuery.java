@@ -49,6 +49,7 @@ public final class TopicQuery {
         while (true) {
             try {
                 attempt(work);
+                inferUnreadTables();
                 if (!isOutdated()) {
                     return;
                 }
@@ -96,6 +97,16 @@ public final class TopicQuery {
         }
     }
 
+    /**
+     * DuckDB leaves out a pass if the types show that no row can match, as for {@code n * 2 = 3} with integers. That holds only if all records
+     * have these types. If a table has several passes, a short one does not show that the others have run.
+     */
+    private void inferUnreadTables() {
+        tables.stream()
+                .filter(table -> !table.isChecked() && (!table.wasRead() || query.repeatsTable()))
+                .forEach(table -> table.infer(Long.MAX_VALUE));
+    }
+
     private void infer(long records) {
         tables.forEach(table -> table.infer(records));
     }
@@ -110,7 +121,9 @@ public final class TopicQuery {
         if (message.startsWith("Binder Error: Referenced")) {
             return query.expandsFields();
         }
-        return (message.startsWith("Binder") && !message.contains("GROUP BY")) || message.startsWith("Conversion");
+        return (message.startsWith("Binder") && !message.contains("GROUP BY"))
+                || message.startsWith("Conversion")
+                || message.contains("must be a STRUCT");
     }
 
     /** The number of undecodable records in the last run. */
@@ -118,10 +131,12 @@ public final class TopicQuery {
         return tables.stream().mapToLong(TopicTable::skipped).sum();
     }
 
-    /** Sentences about the skipped records of the last run, and about types that the user may not expect. */
-    public List<String> warnings() {
+    /** Sentences about the skipped records of the last run, and about types and fields that the user may not expect. */
+    public List<String> warnings(WarningKind... kinds) {
         Set<String> warnings = new LinkedHashSet<>();
-        tables.forEach(table -> table.warnings(warnings::add));
+        for (WarningKind kind : kinds) {
+            tables.forEach(table -> table.warnings(kind, warnings::add));
+        }
         return List.copyOf(warnings);
     }
 

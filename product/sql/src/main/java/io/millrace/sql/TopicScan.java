@@ -23,6 +23,7 @@ final class TopicScan implements AutoCloseable {
     private final AtomicReference<String> firstProblem = new AtomicReference<>("");
     private RecordSource.@Nullable Cursor cursor;
     private boolean ended;
+    private boolean reachedEnd;
 
     TopicScan(RecordSource source, List<PartReader> readers, boolean skipsUndecodable) {
         this.source = source;
@@ -57,6 +58,7 @@ final class TopicScan implements AutoCloseable {
             }
             ConsumerRecord<byte[], byte[]> record = cursor.next();
             if (record == null) {
+                reachedEnd = true;
                 close();
             } else {
                 records.add(record);
@@ -98,6 +100,10 @@ final class TopicScan implements AutoCloseable {
         if (skipped.getAndIncrement() == 0) {
             firstProblem.set(problem);
         }
+    }
+
+    synchronized boolean hasReachedEnd() {
+        return reachedEnd;
     }
 
     long read() {

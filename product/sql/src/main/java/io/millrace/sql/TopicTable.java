@@ -35,6 +35,9 @@ final class TopicTable {
     /** The types cover all records of the source. */
     private volatile boolean complete;
 
+    /** DuckDB has asked for rows in this attempt. */
+    private volatile boolean wasRead;
+
     /** Ends an attempt whose types are too narrow. */
     private static final class OutdatedTypesException extends RuntimeException {
         @Serial
@@ -77,12 +80,22 @@ final class TopicTable {
         }
     }
 
+    /** A pass has checked the types of all records. */
+    boolean isChecked() {
+        return scans.stream().anyMatch(TopicScan::hasReachedEnd);
+    }
+
     boolean isComplete() {
         return complete;
     }
 
+    boolean wasRead() {
+        return wasRead;
+    }
+
     /** Gives the view the current types. */
     void bind() {
+        wasRead = false;
         String current = viewText();
         if (!current.equals(view)) {
             engine.execute(current);
@@ -130,6 +143,7 @@ final class TopicTable {
 
     /** The next rows for DuckDB, which all fit the view. Empty at the end. */
     List<TopicRow> next(TopicScan scan) {
+        wasRead = true;
         while (true) {
             List<TopicRow> rows = scan.next();
             if (isOutdated()) {
@@ -181,13 +195,15 @@ final class TopicTable {
         return scans.stream().mapToLong(TopicScan::skipped).max().orElse(0);
     }
 
-    void warnings(Consumer<String> warnings) {
-
+    void warnings(WarningKind kind, Consumer<String> warnings) {
+        if (kind != WarningKind.SKIPPED_RECORDS) {
+            readers.forEach(reader -> reader.warnings(kind, warnings));
+            return;
+        }
         scans.stream()
                 .filter(scan -> scan.skipped() > 0)
                 .max(Comparator.comparingLong(TopicScan::skipped))
                 .ifPresent(scan -> warnings.accept("Skipped " + scan.skipped()
                         + (scan.skipped() == 1 ? " record. " : " records, such as this one: ") + scan.firstProblem()));
-        readers.forEach(reader -> reader.warnings(text -> warnings.accept("In topic '" + use.topic() + "', " + text)));
     }
 }

@@ -49,6 +49,9 @@ final class Traits {
     /** An object with too many names for a STRUCT. */
     static final int WIDE = 1 << 19;
 
+    /** The query reads fields of a value that is not an object. */
+    static final int WITHOUT_FIELDS = 1 << 20;
+
     private static final List<String> NAMES = List.of(
             "booleans",
             "numbers",

@@ -62,7 +62,7 @@ final class TestTopics implements AutoCloseable {
         run.run(
                 table -> RecordSource.of(topics.getOrDefault(table.topic(), List.of())),
                 () -> engine.execute("CREATE OR REPLACE TABLE result AS FROM " + query.relation()));
-        warnings = run.warnings();
+        warnings = run.warnings(WarningKind.values());
         recordsRead = run.recordsRead();
         List<String> lines = new ArrayList<>();
         ResultRows.of(engine, "result").csv(true, line -> lines.add(line.replace("\"", "")));

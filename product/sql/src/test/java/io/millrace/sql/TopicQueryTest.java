@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Lists;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -13,6 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("system")
 class TopicQueryTest {
@@ -73,6 +77,38 @@ class TopicQueryTest {
         expect("SELECT item.sku FROM t, unnest(value.items) AS u(item)", "x");
         expect("SELECT value FROM t ORDER BY \"offset\" DESC LIMIT 1", "{n:0.5,late:7,items:[{sku:x}]}");
         assertThat(topics.query("DESCRIBE SELECT value.* FROM t")).hasSize(3);
+    }
+
+    @Test
+    void checksAllRecordsIfTheFirstTypesRuleOutAMatch() {
+        fill(3_000);
+        topics.values("t", "{'n':1.5,'late':10}");
+        expect("SELECT count(*) FROM t WHERE value.n * 2 = 3", "1");
+        expect("SELECT value.late FROM t WHERE value.late BETWEEN '9' AND '11' LIMIT 1", "10");
+        expect("SELECT count(*), (SELECT partition FROM t LIMIT 1) FROM t WHERE value.n * 2 = 3", "1,0");
+    }
+
+    @Test
+    void reportsTextWhereItReadsFields() {
+        topics.values("t", "{'p':{'x':1}}", "{'p':'text'}", "text");
+        expectFailure("SELECT value.* FROM t", "offset 2", "--skip-undecodable");
+        topics.skipsUndecodable = true;
+        expect("SELECT value.* FROM t", "{x:1}", "text");
+        expect("SELECT sum(value.p.x) FROM t", "1");
+        expectWarning("value.p is not an object in some records (see offset 1 ");
+    }
+
+    @Test
+    void reportsGuessesAboutCsvFiles(@TempDir Path directory) throws IOException {
+        Path file = directory.resolve("prices.csv");
+        Query query = Query.parse(topics.engine, "FROM '" + file + "'");
+        for (String plain : List.of("name,price,day\n01234,1.5,2026-01-02\n", "name\n", "")) {
+            Files.writeString(file, plain);
+            assertThat(CsvGuesses.warnings(topics.engine, query)).isEmpty();
+        }
+        Files.writeString(file, "name;price;day\na;1,5;01/02/2026\nb;10,5;03/04/2026\n");
+        assertThat(String.join("\n", CsvGuesses.warnings(topics.engine, query)))
+                .contains("dates are read as %d/%m/%Y", "column price is compared and sorted as text");
     }
 
     @Test

@@ -172,10 +172,11 @@ public final class ConsumeCommand extends CliCommand {
             consumeShared(share.group, acknowledgement, selection, formatter);
             return;
         }
+        Map<String, Object> config = consumerConfig(client, group);
         try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var consumer = new KafkaConsumer<byte[], byte[]>(consumerConfig(client, group))) {
+                var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
             signal.onSignal(consumer::wakeup);
-            new ConsumeLoop(consumer, selection, new RecordDestination.Printer(formatter, out()), client).run();
+            new ConsumeLoop(consumer, config, selection, new RecordDestination.Printer(formatter, out()), client).run();
             filter.explainResult();
         }
     }

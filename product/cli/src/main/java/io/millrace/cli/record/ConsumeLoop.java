@@ -36,6 +36,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private final Selection selection;
     private final RecordDestination destination;
     private final ClientOptions client;
+    private final TimeSearch timeSearch;
     /** Offsets to commit. */
     private final Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
     /** Where to stop, only with {@code --until-end} or {@code --to}. */
@@ -47,6 +48,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
 
     ConsumeLoop(
             Consumer<byte[], byte[]> consumer,
+            Map<String, Object> consumerConfig,
             Selection selection,
             RecordDestination destination,
             ClientOptions client) {
@@ -54,6 +56,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         this.selection = selection;
         this.destination = destination;
         this.client = client;
+        this.timeSearch = new TimeSearch(consumerConfig, client.timeoutMs());
         this.remaining = selection.count();
     }
 
@@ -155,14 +158,15 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         if (selection.from() instanceof StartPoint.Beginning) {
             consumer.seekToBeginning(partitions);
         } else {
-            PointOption.offsets(consumer, partitions, selection.from()).forEach(consumer::seek);
+            PointOption.offsets(consumer, partitions, selection.from(), timeSearch)
+                    .forEach(consumer::seek);
         }
     }
 
     private void rememberEndOffsets(Collection<TopicPartition> partitions) {
         StartPoint to = selection.to();
         if (to != null) {
-            endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to));
+            endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to, timeSearch));
         }
     }
 

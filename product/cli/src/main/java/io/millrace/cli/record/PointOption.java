@@ -37,18 +37,20 @@ public final class PointOption {
 
     /** The offsets after the last records that {@code --to} includes. */
     public static Map<TopicPartition, Long> endOffsets(
-            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to) {
+            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to, TimeSearch search) {
         return offsets(
                 consumer,
                 partitions,
-                to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to);
+                to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to,
+                search);
     }
 
     public static Map<TopicPartition, Long> offsets(
-            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint point) {
+            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint point, TimeSearch search) {
         Map<TopicPartition, Long> starts =
                 point instanceof StartPoint.End ? Map.of() : consumer.beginningOffsets(partitions);
-        Map<TopicPartition, Long> offsets = new HashMap<>(consumer.endOffsets(partitions));
+        Map<TopicPartition, Long> ends = consumer.endOffsets(partitions);
+        Map<TopicPartition, Long> offsets = new HashMap<>(ends);
         Map<TopicPartition, OffsetAndTimestamp> atTime = point instanceof StartPoint.Time(long timestampMs)
                 ? consumer.offsetsForTimes(partitions.stream().collect(Collectors.toMap(id -> id, _ -> timestampMs)))
                 : Map.of();
@@ -56,6 +58,6 @@ public final class PointOption {
             OffsetAndTimestamp found = atTime.get(id);
             return point.offsetIn(new Range(starts.getOrDefault(id, 0L), end), found == null ? -1 : found.offset());
         });
-        return offsets;
+        return point instanceof StartPoint.Time time ? search.find(time.timestampMs(), offsets, ends) : offsets;
     }
 }

@@ -126,7 +126,8 @@ public final class ReplayCommand extends ResultCommand {
             var run = new ReplayRun(producer, target, dryRun, progress);
             boolean complete;
             try {
-                complete = new ConsumeLoop(consumer, selection, show ? shown(run, decoding) : run, client).run();
+                complete =
+                        new ConsumeLoop(consumer, config, selection, show ? shown(run, decoding) : run, client).run();
             } catch (CliException e) {
                 producer.flush();
                 progress.erase();

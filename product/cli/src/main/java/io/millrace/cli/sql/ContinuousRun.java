@@ -7,6 +7,7 @@ import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.record.PointOption;
+import io.millrace.cli.record.TimeSearch;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
@@ -39,13 +40,14 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
         try (engine;
                 Admin admin = client.admin();
                 var clients = ContinuousClients.open(admin, pipeline, client.withUserProperties(client.connect()))) {
+            var search = new TimeSearch(RangeOptions.consumerConfig(client), client.timeoutMs());
             var running = new ContinuousQuery(
                     pipeline,
                     query,
                     evaluation,
                     clients,
                     new ContinuousQuery.Start(
-                            partitions -> PointOption.offsets(clients.consumer(), partitions, start),
+                            partitions -> PointOption.offsets(clients.consumer(), partitions, start, search),
                             hasExplicitStart));
             if (clients.consumer().partitionsFor(pipeline.input()).isEmpty()) {
                 throw CliException.topicNotFound(pipeline.input());

@@ -15,6 +15,7 @@ import io.millrace.sql.RecordSource;
 import io.millrace.sql.ResultRows;
 import io.millrace.sql.TableUse;
 import io.millrace.sql.TopicQuery;
+import io.millrace.sql.WarningKind;
 import io.millrace.system.Amounts;
 import java.io.Console;
 import java.io.IOException;
@@ -111,7 +112,7 @@ final class QueryRun {
                 write(sources, options.output.file);
             }
         } finally {
-            topics.warnings().stream().limit(WARNINGS_MAX).forEach(this::warn);
+            topics.warnings(WarningKind.values()).stream().limit(WARNINGS_MAX).forEach(this::warn);
         }
     }
 

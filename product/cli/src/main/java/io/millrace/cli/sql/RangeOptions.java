@@ -5,6 +5,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.PointOption;
+import io.millrace.cli.record.TimeSearch;
 import io.millrace.sql.Engine;
 import io.millrace.sql.FetchedRanges;
 import io.millrace.sql.Query;
@@ -45,18 +46,20 @@ final class RangeOptions {
         Map<TableUse, RecordSource> sources = new HashMap<>();
         if (!query.tables().isEmpty()) {
             Map<String, Object> config = consumerConfig(client);
+            var search = new TimeSearch(config, client.timeoutMs());
             try (var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
                 List<TopicPartition> all = query.topics().stream()
                         .flatMap(topic -> partitions(consumer, topic).stream())
                         .toList();
-                Map<TopicPartition, Long> ends = PointOption.endOffsets(consumer, all, end);
+                Map<TopicPartition, Long> ends = PointOption.endOffsets(consumer, all, end, search);
                 for (TableUse table : query.tables()) {
                     Map<TopicPartition, Long> starts = PointOption.offsets(
                             consumer,
                             all.stream()
                                     .filter(partition -> partition.topic().equals(table.topic()))
                                     .toList(),
-                            table.latest() ? new StartPoint.Beginning() : start);
+                            table.latest() ? new StartPoint.Beginning() : start,
+                            search);
                     sources.put(
                             table,
                             new FetchedRanges(
@@ -81,7 +84,7 @@ final class RangeOptions {
                 .toList();
     }
 
-    private static Map<String, Object> consumerConfig(ClientOptions client) {
+    static Map<String, Object> consumerConfig(ClientOptions client) {
         Map<String, Object> config = new HashMap<>(ConsumeCommand.consumerConfig(client, null));
         config.putIfAbsent(ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1);
         // Closing a consumer waits for its fetch beyond the end.

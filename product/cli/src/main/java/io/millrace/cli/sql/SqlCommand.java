@@ -4,17 +4,21 @@ import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.Table;
 import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.cli.registry.RegistryOptions;
 import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.SchemaCache;
+import io.millrace.metadata.config.TextInput;
+import io.millrace.sql.CsvGuesses;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
@@ -104,6 +108,8 @@ public final class SqlCommand extends CliCommand {
         try (Engine engine = limits.open();
                 RegistryConnection connection = registry.open(client)) {
             Query query = Query.parse(engine, statement);
+            CsvGuesses.warnings(engine, query)
+                    .forEach(warning -> err().println("millrace: " + Table.printable(warning)));
             var decoding = new RecordDecoding(new SchemaCache(connection.client()), keyDecoder, valueDecoder);
             if (continuous.into != null) {
                 return new ContinuousRun(this, engine, query, decoding, err())
@@ -138,10 +144,11 @@ public final class SqlCommand extends CliCommand {
             throw CliException.usage(
                     "Give either a query or --file. Example: millrace sql \"SELECT * FROM orders LIMIT 10\"");
         }
-        try {
-            return file.toString().equals("-")
-                    ? new String(System.in.readAllBytes(), StandardCharsets.UTF_8)
-                    : Files.readString(file);
+        try (var in = new TextInput(file.toString().equals("-") ? System.in : Files.newInputStream(file))) {
+            return StandardCharsets.UTF_8
+                    .newDecoder()
+                    .decode(ByteBuffer.wrap(in.readAllBytes()))
+                    .toString();
         } catch (IOException e) {
             throw new CliException(
                     Files.exists(file) ? ExitCode.FAILED : ExitCode.NOT_FOUND,

@@ -99,8 +99,10 @@ public final class ContinuousQuery {
         reassigned = false;
         List<Integer> indexes =
                 assigned.stream().map(TopicPartition::partition).sorted().toList();
+        var retention = new RetentionWarning(
+                pipeline.output(), () -> OutputTopic.retentionMs(clients, pipeline.output()), notices);
         try (var output = new TransactionalOutput(
-                clients.producer(pipeline.transactionalId(indexes.getFirst())), pipeline.output())) {
+                clients.producer(pipeline.transactionalId(indexes.getFirst())), pipeline.output(), retention)) {
             output.open();
             Map<TopicPartition, OffsetAndMetadata> committed =
                     stableOffsets(assigned, indexes.subList(1, indexes.size()));

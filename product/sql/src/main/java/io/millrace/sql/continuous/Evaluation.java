@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 /** The engine and the settings with which both kinds of continuous query run. */
 public record Evaluation(
         Engine engine, RecordDecoding decoding, boolean skipsUndecodable, Path temporaryDirectory, Notices notices) {
-    private static final Pattern MISTAKE_OF_TYPES = Pattern.compile("Binder Error: (?!Referenced|.*GROUP BY)");
+    private static final Pattern MISTAKE_OF_TYPES =
+            Pattern.compile("Binder Error: (?!Referenced|.*GROUP BY)|.* must be a STRUCT");
 
     TopicQuery prepare(Query query) {
         engine.execute("SET threads = 1"); // the order of rows and the rounding of sums are then the same in every run

@@ -1,6 +1,7 @@
 package io.millrace.sql.continuous;
 
 import io.millrace.sql.TopicQuery;
+import io.millrace.sql.WarningKind;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -43,8 +44,9 @@ public final class Notices {
         }
     }
 
+    /** Warnings that differ only in the record that they name count as one. */
     void once(String warning) {
-        if (warnings.size() < WARNINGS_MAX && warnings.add(warning)) {
+        if (warnings.size() < WARNINGS_MAX && warnings.add(warning.replaceFirst("offset \\d+ of partition \\d+", ""))) {
             user.accept(warning);
         }
     }
@@ -53,7 +55,8 @@ public final class Notices {
     void skipped(TopicQuery query) {
         if (query.skipped() > 0) {
             skipped += query.skipped();
-            String message = query.warnings().getLast() + " Skipped by this process so far: " + skipped + '.';
+            String message = query.warnings(WarningKind.SKIPPED_RECORDS).getFirst()
+                    + " Skipped by this process so far: " + skipped + '.';
             add(Kind.SKIPPED, () -> message);
         }
     }

@@ -2,14 +2,34 @@ package io.millrace.sql.continuous;
 
 import io.millrace.sql.QueryException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
 /** Prepares the topic into which a continuous query writes. */
 final class OutputTopic {
     private OutputTopic() {}
+
+    /** Negative if the timestamps of rows do not limit the retention. Kafka's default if the user may not read the configuration. */
+    static long retentionMs(ContinuousClients clients, String topic) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try {
+            Config config = Objects.requireNonNull(ContinuousClients.await(
+                            clients.admin().describeConfigs(List.of(resource)).all())
+                    .get(resource));
+            boolean expires = config.get("cleanup.policy").value().contains("delete")
+                    && config.get("message.timestamp.type").value().equals("CreateTime");
+            return expires ? Long.parseLong(config.get("retention.ms").value()) : -1;
+        } catch (TopicAuthorizationException withoutDescribeConfigs) {
+            return TimeUnit.DAYS.toMillis(7);
+        }
+    }
 
     /**
      * Creates a missing topic with the input's number of partitions.

@@ -7,15 +7,17 @@ import io.millrace.sql.RecordSource;
 import io.millrace.sql.RecordTypes;
 import io.millrace.sql.ResultColumn;
 import io.millrace.sql.ResultRows;
-import io.millrace.sql.SqlText;
 import io.millrace.sql.TableUse;
 import io.millrace.sql.TopicQuery;
+import io.millrace.sql.WarningKind;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
@@ -29,22 +31,19 @@ final class RecordEvaluator {
     private static final Comparator<Row> LOG_ORDER =
             Comparator.comparingInt(Row::partition).thenComparingLong(Row::offset);
 
-    /** @param allNull no field of the value has a content */
     private record Row(
             int partition,
             long offset,
             @Nullable String key,
             @Nullable String headers,
-            @Nullable String value,
-            boolean allNull) {
+            @Nullable String value) {
         static Row of(List<@Nullable String> cells) {
             return new Row(
                     Integer.parseInt(String.valueOf(cells.get(0))),
                     Long.parseLong(String.valueOf(cells.get(1))),
                     cells.get(2),
                     cells.get(3),
-                    cells.get(4),
-                    Boolean.parseBoolean(cells.get(5)));
+                    cells.get(4));
         }
     }
 
@@ -53,6 +52,7 @@ final class RecordEvaluator {
     private final TableUse table;
     private final TopicQuery query;
     private final Map<String, String> statementsByTypes = new HashMap<>();
+    private boolean hasCheckedFields;
 
     RecordEvaluator(Evaluation evaluation, Query original) {
         this.evaluation = evaluation;
@@ -68,6 +68,7 @@ final class RecordEvaluator {
         records.stream()
                 .collect(Collectors.groupingBy(types::of))
                 .forEach((type, alike) -> rows.addAll(evaluateOrBlame(type, alike)));
+        checkFieldsOnce(records);
         rows.sort(LOG_ORDER);
         var sources = records.stream()
                 .sorted(Comparator.comparingInt(ConsumerRecord::partition))
@@ -82,8 +83,22 @@ final class RecordEvaluator {
         }
     }
 
+    /** A misspelled name would otherwise filter out all records, or leave a field unmasked, without notice. */
+    private void checkFieldsOnce(List<ConsumerRecord<byte[], byte[]>> records) {
+        if (!hasCheckedFields && records.stream().anyMatch(entry -> entry.value() != null)) {
+            hasCheckedFields = true;
+            Set<List<String>> named = Stream.concat(table.paths().stream(), plan.impliedFields().stream())
+                    .filter(path -> !path.getLast().startsWith(RecordPlan.PREFIX))
+                    .collect(Collectors.toSet());
+            new RecordTypes(new TableUse(table.topic(), false, named), evaluation.decoding())
+                    .missingFields(records)
+                    .forEach(evaluation.notices()::once);
+        }
+    }
+
     private void send(Row row, ConsumerRecord<byte[], byte[]> source, RowSink output) {
-        boolean copiesValue = plan.copied().contains(RowEncoding.VALUE) || (source.value() == null && row.allNull());
+        boolean copiesValue = plan.copied().contains(RowEncoding.VALUE)
+                || (source.value() == null && (plan.editsValue() || RowEncoding.hasOnlyNulls(row.value())));
         output.send(
                 source.partition(),
                 source.timestamp(),
@@ -137,7 +152,7 @@ final class RecordEvaluator {
             if (String.valueOf(e.getMessage()).contains("must appear in the GROUP BY")) {
                 throw BatchIndependence.refusal("An aggregate");
             }
-            List<List<String>> missing = plan.starFields().stream()
+            List<List<String>> missing = plan.impliedFields().stream()
                     .filter(path -> !table.paths().contains(path))
                     .toList();
             if (e.kind() != QueryException.Kind.INVALID || missing.isEmpty()) {
@@ -166,6 +181,7 @@ final class RecordEvaluator {
             String statement = isUndecodable ? statement() : statementsByTypes.computeIfAbsent(types, _ -> statement());
             evaluation.engine().rows(statement, cells -> rows.add(Row.of(cells)));
         });
+        query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
         evaluation.notices().skipped(query);
         return rows;
     }
@@ -179,13 +195,10 @@ final class RecordEvaluator {
         }
         String value = RecordPlan.PREFIX + RowEncoding.VALUE;
         if (fields.stream().anyMatch(field -> field.name().equals(value))) {
-            cells.addAll(List.of(RowEncoding.take(fields, value), "false"));
+            cells.add(RowEncoding.take(fields, value));
         } else {
             fields.removeIf(field -> field.name().startsWith(RecordPlan.PREFIX));
             cells.add(ResultRows.jsonObject(fields));
-            cells.add(fields.stream()
-                    .map(field -> " AND " + SqlText.identifier(field.name()) + " IS NULL")
-                    .collect(Collectors.joining("", "true", "")));
         }
         return "SELECT " + String.join(", ", cells) + " FROM (FROM "
                 + plan.query().relation() + ')';

@@ -23,11 +23,13 @@ import java.util.stream.Stream;
  * and so keep their bytes.
  *
  * @param copied the parts that bypass DuckDB. Computed parts are columns with {@link #PREFIX}
- * @param starFields the fields that {@code value.*} needs in order to bind, also for a record that has none
+ * @param impliedFields the fields that {@code value.*} and {@code struct_update} need in order to bind, also for a record that has none
+ * @param editsValue the value of the output is that of the input with changed fields, so a tombstone stays one
  */
-record RecordPlan(Query query, Set<String> copied, Set<List<String>> starFields) {
+record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFields, boolean editsValue) {
     static final String PREFIX = "millrace:";
 
+    private static final Set<String> EDITS = Set.of("struct_update", "struct_insert");
     private static final List<String> PARTS = List.of(RowEncoding.KEY, RowEncoding.VALUE, RowEncoding.HEADERS);
 
     static RecordPlan of(Engine engine, Query original) {
@@ -66,7 +68,12 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> starFields)
         // DuckDB has printed the names of files like those of topics.
         List<TableUse> tables =
                 query.tables().stream().filter(use -> use.topic().equals(topic)).toList();
-        return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, starFields(items));
+        boolean editsValue = items.stream()
+                .anyMatch(item -> alias(item).equals(PREFIX + RowEncoding.VALUE)
+                        ? EDITS.contains(item.path("function_name").asText())
+                        : item.path("relation_name").asText().equalsIgnoreCase(RowEncoding.VALUE)
+                                && !item.path("replace_list").isEmpty());
+        return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, impliedFields(items), editsValue);
     }
 
     /** The star of the topic stands for the parts of a record. */
@@ -94,9 +101,10 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> starFields)
         return parts.values().stream();
     }
 
-    private static Set<List<String>> starFields(List<ObjectNode> items) {
+    private static Set<List<String>> impliedFields(List<ObjectNode> items) {
         Set<List<String>> paths = new LinkedHashSet<>();
         for (JsonNode item : items) {
+            addUpdatedFields(item, paths);
             String part = lower(item.path("relation_name").asText());
             if (isStar(item) && PARTS.contains(part)) {
                 Stream.concat(changedNames(item), Stream.of(PREFIX + "none"))
@@ -104,6 +112,26 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> starFields)
             }
         }
         return paths;
+    }
+
+    private static void addUpdatedFields(JsonNode node, Set<List<String>> paths) {
+        if (node.path("function_name").asText().equals("struct_update")) {
+            List<String> struct = node.at("/arguments/0/expression/column_names")
+                    .valueStream()
+                    .map(JsonNode::asText)
+                    .dropWhile(name -> !name.equals(RowEncoding.VALUE))
+                    .toList();
+            if (!struct.isEmpty()) {
+                node.path("arguments")
+                        .valueStream()
+                        .skip(1)
+                        .forEach(argument -> paths.add(Stream.concat(
+                                        struct.stream(),
+                                        Stream.of(argument.path("name").asText()))
+                                .toList()));
+            }
+        }
+        node.forEach(child -> addUpdatedFields(child, paths));
     }
 
     private static Stream<String> changedNames(JsonNode star) {

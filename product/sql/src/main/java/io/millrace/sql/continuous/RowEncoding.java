@@ -1,6 +1,7 @@
 package io.millrace.sql.continuous;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.sql.QueryException;
@@ -34,6 +35,19 @@ final class RowEncoding {
 
     static byte @Nullable [] bytes(@Nullable String text) {
         return text == null ? null : text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns true for null, and for a JSON object whose fields are null at every depth. */
+    static boolean hasOnlyNulls(@Nullable String value) {
+        try {
+            return value == null || (value.startsWith("{") && hasOnlyNulls(JSON.readTree(value)));
+        } catch (JsonProcessingException plainText) {
+            return false;
+        }
+    }
+
+    private static boolean hasOnlyNulls(JsonNode node) {
+        return node.isNull() || (node.isObject() && node.valueStream().allMatch(RowEncoding::hasOnlyNulls));
     }
 
     static List<Header> headers(@Nullable String json) {

@@ -15,13 +15,16 @@ import org.jspecify.annotations.Nullable;
 final class TransactionalOutput implements RowSink, AutoCloseable {
     private final Producer<byte[], byte[]> producer;
     private final String topic;
+    private final RetentionWarning retention;
     private final AtomicReference<@Nullable Exception> sendFailure = new AtomicReference<>();
     private int partitions;
+    private long beginMs;
     private boolean inTransaction;
 
-    TransactionalOutput(Producer<byte[], byte[]> producer, String topic) {
+    TransactionalOutput(Producer<byte[], byte[]> producer, String topic, RetentionWarning retention) {
         this.producer = producer;
         this.topic = topic;
+        this.retention = retention;
     }
 
     /** Fences the previous producer with this id, and waits until its transaction has ended. */
@@ -34,6 +37,9 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
             int source, long timestampMs, byte @Nullable [] key, byte @Nullable [] value, Iterable<Header> headers) {
         begin();
         requireNoSendFailure();
+        if (timestampMs >= 0) {
+            retention.check(beginMs - timestampMs);
+        }
         Integer partition = key == null ? source % partitions : null;
         var _ = producer.send(
                 new ProducerRecord<>(topic, partition, timestampMs < 0 ? null : timestampMs, key, value, headers),
@@ -58,6 +64,7 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
         if (!inTransaction) {
             partitions = producer.partitionsFor(topic).size();
             producer.beginTransaction();
+            beginMs = System.currentTimeMillis();
             inTransaction = true;
         }
     }

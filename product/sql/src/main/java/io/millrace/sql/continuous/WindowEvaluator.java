@@ -7,6 +7,7 @@ import io.millrace.sql.ResultColumn;
 import io.millrace.sql.ResultRows;
 import io.millrace.sql.SqlText;
 import io.millrace.sql.TopicQuery;
+import io.millrace.sql.WarningKind;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,8 +33,8 @@ final class WindowEvaluator {
         } catch (QueryException e) {
             throw Evaluation.failedAt("the window from " + Amounts.time(startMs), e);
         } finally {
-            List<String> warnings = query.warnings();
-            warnings.subList(0, warnings.size() - Long.signum(query.skipped())).forEach(evaluation.notices()::once);
+            query.warnings(WarningKind.MISSING_FIELD, WarningKind.UNEXPECTED_TYPE)
+                    .forEach(evaluation.notices()::once);
             evaluation.notices().skipped(query);
         }
     }

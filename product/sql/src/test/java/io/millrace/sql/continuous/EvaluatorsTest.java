@@ -85,6 +85,39 @@ class EvaluatorsTest {
     }
 
     @Test
+    void maskingKeepsTombstones() {
+        for (String mask : List.of(
+                "* REPLACE (struct_update(value, e := upper(value.e)) AS value)",
+                "* REPLACE (struct_update(value, e := 'A') AS value)",
+                "key, value.* REPLACE ('A' AS e)",
+                "key, {e: upper(value.e)} AS value")) {
+            assertThat(run("SELECT " + mask + " FROM t", records("{'e':'a'}", null, "{}")))
+                    .as(mask)
+                    .hasSize(3)
+                    .startsWith("0 k0 {'e':'A'} []", "1 k1 null []");
+        }
+        assertThat(run("SELECT value IS NULL AS deleted FROM t", records((String) null)))
+                .containsExactly("0 null {'deleted':true} []");
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void warnsOfMisspelledFields() {
+        run("SELECT value.* EXCLUDE (emial) FROM t", records("{'email':'a'}"));
+        run("FROM t WHERE value.totl > 1", records("{'total':2}"));
+        run("SELECT struct_update(value, e := upper(value.e)) AS value FROM t", records("{'e':'a'}", "{'E':'b'}"));
+        assertThat(String.join(" ", told)).contains("value.emial is NULL", "value.totl is NULL", "the field 'E'");
+    }
+
+    @Test
+    void windowsNameSkippedRecordsBesideOtherWarnings() {
+        var evaluator = new WindowEvaluator(evaluation, Query.parse(engine, "SELECT max(value.typo) FROM t"));
+        evaluator.run(RecordSource.of(records("{'n':1}", "text")), 0, 1_000, this::send);
+        evaluation.notices().tellAll();
+        assertThat(told).hasSize(2).last().asString().contains("offset 1", "so far: 1.");
+    }
+
+    @Test
     void keepsTheOrderOfRecordsInJoinWithFile(@TempDir Path directory) throws IOException {
         Path names = Files.writeString(directory.resolve("names.csv"), "id,name\n1,one\n2,two\n");
         assertThat(run(

@@ -58,7 +58,16 @@ public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
                     headers.get("Origin"),
                     headers.get("Sec-Fetch-Site"),
                     headers.get("Content-Type"),
-                    protocol.equals("HTTP/1.0") || PROXY_HEADERS.stream().anyMatch(headers::contains));
+                    protocol.equals("HTTP/1.0") || hasProxyHeader(headers));
+        }
+
+        private static boolean hasProxyHeader(HttpHeaders headers) {
+            for (AsciiString name : PROXY_HEADERS) {
+                if (headers.contains(name)) {
+                    return true;
+                }
+            }
+            return false;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.protocol;
 
 import java.nio.ByteBuffer;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.message.RequestHeaderData;
 import org.apache.kafka.common.message.ResponseHeaderData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,6 +30,18 @@ public final class RequestFrame {
             String clientId,
             @Nullable ForwardedUser user,
             ApiMessage body) {
+        return encode(key, version, correlationId, clientId, user, body, ByteBuffer::allocate);
+    }
+
+    /** @param allocator is called once, and returns an empty buffer of the given size */
+    public static ByteBuffer encode(
+            ApiKeys key,
+            short version,
+            int correlationId,
+            String clientId,
+            @Nullable ForwardedUser user,
+            ApiMessage body,
+            IntFunction<ByteBuffer> allocator) {
         RequestHeaderData header = new RequestHeaderData()
                 .setRequestApiKey(key.id)
                 .setRequestApiVersion(version)
@@ -42,7 +55,7 @@ public final class RequestFrame {
         MessageSizeAccumulator size = new MessageSizeAccumulator();
         header.addSize(size, cache, headerVersion);
         body.addSize(size, cache, version);
-        ByteBuffer frame = ByteBuffer.allocate(SIZE_FIELD + size.totalSize()).putInt(size.totalSize());
+        ByteBuffer frame = allocator.apply(SIZE_FIELD + size.totalSize()).putInt(size.totalSize());
         ByteBufferAccessor target = new ByteBufferAccessor(frame);
         header.write(target, cache, headerVersion);
         body.write(target, cache, version);

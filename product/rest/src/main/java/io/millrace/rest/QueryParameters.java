@@ -1,5 +1,6 @@
 package io.millrace.rest;
 
+import com.google.common.collect.Lists;
 import com.google.common.primitives.Longs;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -36,7 +37,7 @@ public final class QueryParameters {
 
     /** The values of a parameter that may be repeated. */
     public List<String> all(String name) {
-        return allBytes(name).stream().map(Utils::utf8).toList();
+        return Lists.transform(allBytes(name), Utils::utf8);
     }
 
     public List<byte[]> allBytes(String name) {

@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.IntFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
@@ -64,6 +65,11 @@ public final class LocalRequests implements BrokerRequests {
         }
     }
 
+    /** The memory of one request, which starts with one reference. See {@link RequestContext#retainBody}. */
+    public record FrameMemory(IntFunction<ByteBuffer> allocator, Runnable retain, Runnable release) {
+        private static final FrameMemory HEAP = new FrameMemory(ByteBuffer::allocate, () -> {}, () -> {});
+    }
+
     /**
      * @param blocking runs work that may block
      * @param listenerName the listener whose addresses responses contain
@@ -83,7 +89,13 @@ public final class LocalRequests implements BrokerRequests {
     @Override
     public <T extends ApiMessage> CompletableFuture<T> send(
             int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
-        return sendOn(user == null ? blocking : user.eventLoop(), key, version, request, response);
+        return send(FrameMemory.HEAP, key, version, request, response);
+    }
+
+    /** Encodes the request into the given memory, and releases the first reference with the response. */
+    public <T extends ApiMessage> CompletableFuture<T> send(
+            FrameMemory memory, ApiKeys key, short version, ApiMessage request, T response) {
+        return sendOn(user == null ? blocking : user.eventLoop(), memory, key, version, request, response);
     }
 
     /**
@@ -96,26 +108,34 @@ public final class LocalRequests implements BrokerRequests {
             public <T extends ApiMessage> CompletableFuture<T> send(
                     int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
                 return brokerId == thisBrokerId
-                        ? sendOn(Runnable::run, key, version, request, response)
+                        ? sendOn(Runnable::run, FrameMemory.HEAP, key, version, request, response)
                         : others.send(brokerId, key, version, request, response);
             }
         };
     }
 
     private <T extends ApiMessage> CompletableFuture<T> sendOn(
-            Executor executor, ApiKeys key, short version, ApiMessage request, T response) {
-        ByteBuffer frame =
-                RequestFrame.encode(key, version, 0, CLIENT_ID, request).position(Integer.BYTES);
-        return dispatcherFuture.thenComposeAsync(dispatcher -> dispatch(dispatcher, frame.slice(), response), executor);
+            Executor executor, FrameMemory memory, ApiKeys key, short version, ApiMessage request, T response) {
+        ByteBuffer frame;
+        try {
+            frame = RequestFrame.encode(key, version, 0, CLIENT_ID, null, request, memory.allocator())
+                    .position(Integer.BYTES);
+        } catch (RuntimeException notEncodable) {
+            memory.release().run();
+            throw notEncodable;
+        }
+        return dispatcherFuture
+                .thenComposeAsync(dispatcher -> dispatch(dispatcher, frame.slice(), memory, response), executor)
+                .whenComplete((_, _) -> memory.release().run());
     }
 
     private <T extends ApiMessage> CompletableFuture<T> dispatch(
-            RequestDispatcher dispatcher, ByteBuffer frame, T response) {
+            RequestDispatcher dispatcher, ByteBuffer frame, FrameMemory memory, T response) {
         int requestBytes = frame.remaining();
         ApiRequest request = new RequestDecoder(dispatcher.registry()).decode(frame);
         RequestHeader header = request.header();
         long startNanos = System.nanoTime();
-        var handled = dispatcher.dispatch(new Context(header, blocking, listenerName, user), request);
+        var handled = dispatcher.dispatch(new Context(header, memory, blocking, listenerName, user), request);
         long nanos = System.nanoTime() - startNanos;
         return handled.<T>thenApply(message -> {
                     int responseBytes = read(header, message, response);
@@ -163,6 +183,7 @@ public final class LocalRequests implements BrokerRequests {
 
     private record Context(
             RequestHeader header,
+            FrameMemory memory,
             Executor blocking,
             String listenerName,
             @Nullable User user) implements RequestContext {
@@ -232,12 +253,12 @@ public final class LocalRequests implements BrokerRequests {
 
         @Override
         public void retainBody() {
-            // The request is on the heap.
+            memory.retain().run();
         }
 
         @Override
         public void releaseBody() {
-            // The request is on the heap.
+            memory.release().run();
         }
     }
 }

@@ -12,6 +12,8 @@ import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.acl.ClientAccess;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -119,12 +121,13 @@ public final class UserRequests implements BrokerRequests {
         return ManagementFactory.getThreadMXBean().getCurrentThreadCpuTime();
     }
 
+    /** Encodes the request before it returns, so the caller can reuse the memory of its records. */
     @Override
     public <T extends ApiMessage> CompletableFuture<T> send(
             int brokerId, ApiKeys key, short version, ApiMessage request, T response) {
         QuotaLimit quota = byteQuota(key);
         return (brokerId == broker.id()
-                        ? local().send(brokerId, key, version, request, response)
+                        ? sendLocally(key, version, request, response)
                         : broker.peers().sendFor(identity(), brokerId, key, version, request, response))
                 .thenApply(answer -> {
                     broker.waits().add(quota, brokerId, TimeUnit.MILLISECONDS.toNanos(throttleMs(answer)));
@@ -132,10 +135,18 @@ public final class UserRequests implements BrokerRequests {
                 });
     }
 
-    private LocalRequests local() {
+    /** Records stay off the heap, as on the Kafka port: there the collector would copy them, and each write to a file would too. */
+    private <T extends ApiMessage> CompletableFuture<T> sendLocally(
+            ApiKeys key, short version, ApiMessage request, T response) {
         var local = new LocalRequests(blocking, broker.listenerName(), user);
         local.serve(broker.dispatcher());
-        return local;
+        if (key != ApiKeys.PRODUCE) {
+            return local.send(broker.id(), key, version, request, response);
+        }
+        ByteBuf frame = PooledByteBufAllocator.DEFAULT.directBuffer();
+        var memory = new LocalRequests.FrameMemory(
+                size -> frame.capacity(size).nioBuffer(0, size), frame::retain, frame::release);
+        return local.send(memory, key, version, request, response);
     }
 
     /** Runs operations, and blocks meanwhile. */

@@ -122,7 +122,6 @@ public final class RecordIntake {
         return onEventLoop(call, new TargetTopic(call, name).find()).thenCompose(topic -> {
             var write = new RequestWrite(
                     call.requests(),
-                    call.requests().identity(),
                     topic,
                     records,
                     call.sources().messageBytesMax().applyAsInt(name),

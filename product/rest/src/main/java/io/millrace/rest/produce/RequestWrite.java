@@ -1,7 +1,7 @@
 package io.millrace.rest.produce;
 
 import io.millrace.metadata.TopicImage;
-import io.millrace.protocol.BrokerRequests;
+import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.rest.RestException;
 import java.nio.ByteBuffer;
@@ -35,7 +35,7 @@ final class RequestWrite {
     /** Completes when no part is in progress any more. */
     final CompletableFuture<Void> done = new CompletableFuture<>();
 
-    final BrokerRequests requests;
+    final UserRequests requests;
     final ForwardedUser user;
     final TopicImage topic;
 
@@ -52,14 +52,13 @@ final class RequestWrite {
 
     /** @throws RestException if a record is too large, or names a partition that does not exist */
     RequestWrite(
-            BrokerRequests requests,
-            ForwardedUser user,
+            UserRequests requests,
             TopicImage topic,
             List<OutgoingRecord> records,
             int messageBytesMax,
             BooleanSupplier isAbandoned) {
         this.requests = requests;
-        this.user = user;
+        this.user = requests.identity();
         this.topic = topic;
         this.all = records;
         this.isAbandoned = isAbandoned;

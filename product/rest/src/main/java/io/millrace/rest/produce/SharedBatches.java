@@ -8,6 +8,8 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.RequestWrite.Part;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PooledByteBufAllocator;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
@@ -65,6 +67,10 @@ final class SharedBatches {
     private record Target(ForwardedUser user, Uuid topic, int id) {}
 
     private record Batch(PartitionQueue queue, List<Part> parts, int bytes) {
+        int bytesWithHeader() {
+            return DefaultRecordBatch.RECORD_BATCH_OVERHEAD + bytes;
+        }
+
         RequestWrite first() {
             return parts.getFirst().request();
         }
@@ -155,10 +161,8 @@ final class SharedBatches {
     }
 
     private void send(int leader, List<Batch> batches) {
-        CompletableFuture<Map<Integer, PartitionProduceResponse>> response = completedFuture(
-                        batches.getFirst().first().requests)
-                .thenCompose(requests ->
-                        requests.send(leader, ApiKeys.PRODUCE, VERSION, request(batches), new ProduceResponseData()))
+        CompletableFuture<Map<Integer, PartitionProduceResponse>> response = completedFuture(batches)
+                .thenCompose(all -> produce(leader, all))
                 .thenApply(data -> data.responses().iterator().next().partitionResponses().stream()
                         .collect(Collectors.toMap(PartitionProduceResponse::index, each -> each)));
         var watch = eventLoop.scheduleWithFixedDelay(
@@ -188,11 +192,26 @@ final class SharedBatches {
         }
     }
 
-    private static ProduceRequestData request(List<Batch> batches) {
+    private static CompletableFuture<ProduceResponseData> produce(int leader, List<Batch> batches) {
+        int bytes = batches.stream().mapToInt(Batch::bytesWithHeader).sum();
+        ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
+        try {
+            return batches.getFirst()
+                    .first()
+                    .requests
+                    .send(leader, ApiKeys.PRODUCE, VERSION, request(batches, memory), new ProduceResponseData());
+        } finally {
+            memory.release();
+        }
+    }
+
+    private static ProduceRequestData request(List<Batch> batches, ByteBuf memory) {
+        int start = 0;
         var topic =
                 new TopicProduceData().setName(batches.getFirst().first().topic.name());
         for (Batch batch : batches) {
-            var buffer = ByteBuffer.allocate(DefaultRecordBatch.RECORD_BATCH_OVERHEAD + batch.bytes());
+            ByteBuffer buffer = memory.nioBuffer(start, batch.bytesWithHeader());
+            start += batch.bytesWithHeader();
             try (MemoryRecordsBuilder builder =
                     MemoryRecords.builder(buffer, Compression.NONE, TimestampType.CREATE_TIME, 0)) {
                 batch.parts().forEach(part -> part.next.forEach(entry -> builder.append(entry.content)));

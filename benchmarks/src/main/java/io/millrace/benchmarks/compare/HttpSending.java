@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import org.HdrHistogram.Recorder;
 
-/** Measures sending over HTTP with wrk: single records beside a server that only answers 200, and NDJSON beside the Kafka port. */
+/** Measures sending over HTTP with wrk: single records beside a server that only answers 200, and NDJSON beside the Kafka port. Then runs {@link OpenStreams}. */
 final class HttpSending {
     private static final String HTTP = "HTTP API";
     private static final String REFERENCE = "Reference";
@@ -26,11 +26,9 @@ final class HttpSending {
         MeasuredCluster.requireFree(httpPort);
         MeasuredCluster.requireFree(nettyPort);
         // Requests that are left when wrk ends must not create the deleted topic again.
-        try (var cluster = new MeasuredCluster(
-                        BrokerProgram.millrace(false)
-                                .with("http.listen=" + httpPort + "\nauto.create.topics.enable=false\n"),
-                        Options.number("port"),
-                        1);
+        BrokerProgram program =
+                BrokerProgram.millrace(false).with("http.listen=" + httpPort + "\nauto.create.topics.enable=false\n");
+        try (var cluster = new MeasuredCluster(program, Options.number("port"), 1);
                 var netty = new ServerProcesses(Options.path("data"), "netty")) {
             cluster.start();
             netty.start(List.of(
@@ -46,6 +44,9 @@ final class HttpSending {
             for (int round = Options.seconds("warm-up").isZero() ? 1 : 0; round <= Options.number("rounds"); round++) {
                 measure(cluster, netty, round > 0);
             }
+        }
+        try (var streams = new OpenStreams(httpPort)) {
+            streams.measure(program, results, HTTP);
         }
         return results;
     }

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
@@ -24,6 +26,7 @@ final class ServerProcesses implements AutoCloseable {
     private final Path directory;
     private final List<ProcessBuilder> commands = new ArrayList<>();
     private final List<Process> running = new ArrayList<>();
+    private final Map<String, String> environment = new HashMap<>();
 
     ServerProcesses(Path parent, String name) throws IOException {
         directory = Files.createTempDirectory(Files.createDirectories(parent), name);
@@ -47,11 +50,17 @@ final class ServerProcesses implements AutoCloseable {
         return directory;
     }
 
+    /** Sets a variable for the processes that start from now on. */
+    void setEnvironment(String name, String value) {
+        environment.put(name, value);
+    }
+
     void start(List<String> command) throws IOException {
         commands.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         directory.resolve("output").toFile())));
+        commands.getLast().environment().putAll(environment);
         running.add(commands.getLast().start());
     }
 

@@ -140,6 +140,8 @@ class HttpFailoverIT {
                 "3",
                 "group.share.max.record.lock.duration.ms",
                 "600000",
+                "auto.balance.enable",
+                "false",
                 "auto.leader.rebalance.enable",
                 "false");
     }
@@ -235,10 +237,13 @@ class HttpFailoverIT {
                 .all());
         await().atMost(PATIENCE)
                 .until(() -> post("/v1/topics/single/records", "job").statusCode() / 100 == 2);
-        return JSON.readTree(post("/victim/v1/queues/slow/receive?topic=single&wait=50s", "")
-                        .body())
-                .requiredAt("/records/0/receipt")
-                .asText();
+        String received = await("a job from broker 0")
+                .atMost(PATIENCE)
+                .until(
+                        () -> post("/victim/v1/queues/slow/receive?topic=single&wait=20s", "")
+                                .body(),
+                        body -> body.contains("receipt"));
+        return JSON.readTree(received).requiredAt("/records/0/receipt").asText();
     }
 
     private void verify(List<ConsumerRecord<String, String>> log, Browser browser, QueueWorkers workers)

@@ -45,7 +45,7 @@ final class Node {
             if (!Files.exists(stamp) || !Files.readString(stamp).equals(lock)) {
                 ForkedCommand.of("npm", "ci", "--no-audit", "--no-fund")
                         .directory(home())
-                        .timeout(Duration.ofMinutes(3))
+                        .timeout(Duration.ofMinutes(10))
                         .run()
                         .assertSucceeded();
                 Files.writeString(stamp, lock);

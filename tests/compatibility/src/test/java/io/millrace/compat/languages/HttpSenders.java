@@ -103,9 +103,10 @@ public final class HttpSenders implements AutoCloseable {
         programs.add(StartedProgram.of(folder.resolve(name + ".out"), List.of(command)));
     }
 
+    /** All alerts are in one group. With a request for each, the retries would keep a slow machine from catching up. */
     private void startAlertmanager() throws IOException {
         Path config = Files.writeString(folder.resolve("alertmanager.yml"), """
-            route: {receiver: millrace, group_by: [alertname], group_wait: 0s, group_interval: 10s}
+            route: {receiver: millrace, group_wait: 0s, group_interval: 3s}
             receivers:
               - name: millrace
                 webhook_configs:

@@ -216,17 +216,8 @@ public final class JsonSlice {
         return value == null ? absent : (int) value.number(Integer.MAX_VALUE);
     }
 
-    /** Reads ms since 1970, or ISO 8601. */
     public long timeMs() throws IOException {
-        try {
-            long ms = bytes[start] == '"' ? Instant.parse(text()).toEpochMilli() : number(Long.MAX_VALUE);
-            if (ms < 0) {
-                throw invalid("a time after 1970");
-            }
-            return ms;
-        } catch (DateTimeParseException | ArithmeticException _) {
-            throw invalid("a time such as 2026-01-31T12:00:00Z, or a number of ms");
-        }
+return RecordTimestamps.parse(Utils.utf8(content()));
     }
 
     public RestException invalid(String expected) {

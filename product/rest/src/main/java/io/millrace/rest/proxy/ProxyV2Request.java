@@ -99,7 +99,7 @@ public final class ProxyV2Request implements RecordIntake.BodyFormat {
 
     @Override
     public void decode(Upload upload) throws IOException {
-        JsonSlice body = JsonSlice.of("body", ByteBuffer.wrap(upload.body()));
+        JsonSlice body = JsonSlice.of("body", ByteBuffer.wrap(upload.text()));
         var request = body.fields("records", "key_schema", "key_schema_id", "value_schema", "value_schema_id");
         JsonSlice records = request.get("records");
         if (records == null) {

@@ -75,7 +75,7 @@ public final class ProxyV3Request implements RecordIntake.BodyFormat {
 
     @Override
     public void decode(Upload upload) throws IOException {
-        JsonSlice.forEachIn("record", ByteBuffer.wrap(upload.body()), entry -> {
+        JsonSlice.forEachIn("record", ByteBuffer.wrap(upload.text()), entry -> {
             var fields = entry.fields("partition_id", "headers", "key", "value", "timestamp");
             upload.use(RESPONSE_BYTES_PER_RECORD);
             keys.add(data(upload, fields.get("key")));

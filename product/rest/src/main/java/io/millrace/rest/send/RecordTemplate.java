@@ -1,5 +1,6 @@
 package io.millrace.rest.send;
 
+import io.millrace.rest.produce.RecordTimestamps;
 import com.google.common.base.Suppliers;
 import com.google.common.primitives.Bytes;
 import io.millrace.formats.registry.RecordPart;
@@ -56,7 +57,7 @@ final class RecordTemplate {
         this.partition = query.number("partition", 0, Integer.MAX_VALUE)
                 .map(Long::intValue)
                 .orElse(OutgoingRecord.ANY_PARTITION);
-        this.timestampMs = query.number("timestamp", 0, Long.MAX_VALUE).orElseGet(System::currentTimeMillis);
+        this.timestampMs = query.text("timestamp").map(RecordTimestamps::parse).orElseGet(System::currentTimeMillis);
         this.key = query.bytes("key").orElse(null);
         this.keyField = query.text("keyField").orElse(null);
         this.headers = headers(call);
@@ -111,7 +112,11 @@ final class RecordTemplate {
         return keys != null || values != null;
     }
 
-    boolean parsesValues() {
+    boolean encodesValues() {
+return values != null;
+}
+
+boolean parsesValues() {
         return keyField != null;
     }
 

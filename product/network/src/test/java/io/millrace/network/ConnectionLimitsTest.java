@@ -55,7 +55,7 @@ class ConnectionLimitsTest {
         server.serve(new RequestDispatcher(List.of(new EchoHandler(), fetches)));
         address = server.listen("PLAINTEXT", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null);
         server.updateQuota(new ConnectionQuota(2, 1_000));
-        broker = new BrokerConnections(0, _ -> Optional.of(address), null, key, 600_000, 1);
+        broker = new BrokerConnections(0, _ -> Optional.of(address), _ -> false, null, key, 600_000, 1);
     }
 
     @AfterEach
@@ -94,7 +94,7 @@ class ConnectionLimitsTest {
         assertThat(throttleMs(broker, 1)).as("another broker").isZero();
         assertThat(throttleMs(broker, 0)).as("the broker itself").isZero();
         BrokerKey otherKey = BrokerKey.open(directory, Optional.empty(), false);
-        try (var client = new BrokerConnections(0, _ -> Optional.of(address), null, otherKey, 600_000, 1)) {
+        try (var client = new BrokerConnections(0, _ -> Optional.of(address), _ -> false, null, otherKey, 600_000, 1)) {
             assertThat(throttleMs(client, 1)).as("without a proof").isPositive();
             assertThat(throttleMs(client, 0))
                     .as("with the proof of another process")

@@ -81,8 +81,8 @@ class TlsListenerTest {
     }
 
     private CompletableFuture<HeartbeatResponseData> heartbeat(BrokerTls tls, int generationId) {
-        BrokerConnections client =
-                new BrokerConnections(0, broker -> Optional.of(address), tls, null, TimeUnit.SECONDS.toMillis(20), 1);
+        BrokerConnections client = new BrokerConnections(
+                0, broker -> Optional.of(address), _ -> false, tls, null, TimeUnit.SECONDS.toMillis(20), 1);
         connections.add(client);
         return client.send(
                 1,

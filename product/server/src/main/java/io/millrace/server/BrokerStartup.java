@@ -258,6 +258,10 @@ final class BrokerStartup {
         BrokerConnections connections = opened.add(new BrokerConnections(
                 metadata.brokerId(),
                 new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
+                id -> {
+                    var broker = metadata.log().image().brokers().get(id);
+                    return broker != null && broker.fenced();
+                },
                 network.listeners().brokerTls(),
                 network.listeners().brokerKey(),
                 ReplicationSettings.responseMsMax(values),

@@ -244,30 +244,33 @@ class HttpSendTest {
     }
 
     @Test
-void readsLinesAsEditorsSaveThem() {
-for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
-assertThat(sendChunked("saved", "\uFEFF[1]\r\n \t\r\n[2]\r\n".getBytes(charset), TYPE, NDJSON)).startsWith("200");
-}
-for (String misframed : List.of("{}{}", "{}\r{}\r", "[\n{}\n]\n")) {
-assertThat(send("saved", "", misframed, TYPE, NDJSON)).startsWith("422").contains("Line 1");
-}
-assertThat(send("saved", "format=records", "\uFEFF{'value':3}\n ")).startsWith("200");
-assertThat(send("saved", "format=lines", " ")).startsWith("200");
-assertThat(send("saved", "", "\uFEFF")).startsWith("200");
-assertThat(stored("saved")).containsExactly("- [1]", "- [2]", "- [1]", "- [2]", "- 3", "-  ", "- ï»¿");
-}
+    void readsLinesAsEditorsSaveThem() {
+        for (var charset : List.of(StandardCharsets.UTF_8, StandardCharsets.UTF_16LE)) {
+            assertThat(sendChunked("saved", "\uFEFF[1]\r\n \t\r\n[2]\r\n".getBytes(charset), TYPE, NDJSON))
+                    .startsWith("200");
+        }
+        for (String misframed : List.of("{}{}", "{}\r{}\r", "[\n{}\n]\n")) {
+            assertThat(send("saved", "", misframed, TYPE, NDJSON))
+                    .startsWith("422")
+                    .contains("Line 1");
+        }
+        assertThat(send("saved", "format=records", "\uFEFF{'value':3}\n ")).startsWith("200");
+        assertThat(send("saved", "format=lines", " ")).startsWith("200");
+        assertThat(send("saved", "", "\uFEFF")).startsWith("200");
+        assertThat(stored("saved")).containsExactly("- [1]", "- [2]", "- [1]", "- [2]", "- 3", "-  ", "- ï»¿");
+    }
 
-@Test
-void refusesTimestampsInSeconds() {
-String path = "/v3/clusters/c/topics/times/records";
-assertThat(send("times", "timestamp=1767225600", "x")).startsWith("422").contains("no clear unit");
-assertThat(post(path, "{'timestamp':1767225600}")).startsWith("422");
-for (String time : List.of("1767225600000", "'1767225600000'", "'2026-01-01 01:00:00+0100'")) {
-assertThat(post(path, "{'timestamp':" + time + '}')).contains("'timestamp':'2026-01-01T00:00:00Z'");
-}
-}
+    @Test
+    void refusesTimestampsInSeconds() {
+        String path = "/v3/clusters/c/topics/times/records";
+        assertThat(send("times", "timestamp=1767225600", "x")).startsWith("422").contains("no clear unit");
+        assertThat(post(path, "{'timestamp':1767225600}")).startsWith("422");
+        for (String time : List.of("1767225600000", "'1767225600000'", "'2026-01-01 01:00:00+0100'")) {
+            assertThat(post(path, "{'timestamp':" + time + '}')).contains("'timestamp':'2026-01-01T00:00:00Z'");
+        }
+    }
 
-@Test
+    @Test
     void namesTheCauseOfARefusal() throws Exception {
         byte[] large = new byte[BODY_BYTES_MAX + 1];
         assertThat(send("t", "", latin(large))).startsWith("413").contains("http.request.max.bytes");

@@ -49,6 +49,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -65,8 +66,12 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private static final long TIMEOUT_CHECK_MS = 1_000;
     private static final long SHUTDOWN_MS_MAX = 500;
 
+    /** A broker without power or network does not close its connections. Once it is fenced, another one has its partitions. */
+    private static final long FENCED_RESPONSE_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
     private final int thisBrokerId;
     private final IntFunction<Optional<InetSocketAddress>> addresses;
+    private final IntPredicate isFenced;
     private final @Nullable BrokerTls tls;
     private final @Nullable BrokerKey key;
     private final long responseNanosMax;
@@ -97,6 +102,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     public BrokerConnections(
             int thisBrokerId,
             IntFunction<Optional<InetSocketAddress>> addresses,
+            IntPredicate isFenced,
             @Nullable BrokerTls tls,
             @Nullable BrokerKey key,
             long responseMsMax,
@@ -105,6 +111,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         this.thisBrokerId = thisBrokerId;
         this.key = key;
         this.addresses = addresses;
+        this.isFenced = isFenced;
         this.tls = tls;
         this.responseNanosMax = TimeUnit.MILLISECONDS.toNanos(responseMsMax);
     }
@@ -231,7 +238,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         }
 
         private void expire() {
-            pools.values().forEach(pool -> pool.expire(System.nanoTime(), responseNanosMax));
+            pools.forEach((kind, pool) -> pool.expire(
+                    System.nanoTime(),
+                    kind.followsLeader() && isFenced.test(brokerId) ? FENCED_RESPONSE_NANOS_MAX : responseNanosMax));
         }
 
         void stop() {

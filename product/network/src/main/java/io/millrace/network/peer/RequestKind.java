@@ -40,8 +40,20 @@ record RequestKind(Sender sender, ApiKeys key) {
         return isPipelined() ? PIPELINED_MAX : 1;
     }
 
+    /** Whether the sender repeats a failed request at the next leader or coordinator. */
+    boolean followsLeader() {
+        return switch (key) {
+            case WRITE_TXN_MARKERS, ADD_PARTITIONS_TO_TXN, SHARE_GROUP_HEARTBEAT -> true;
+            default -> isForShareCoordinator();
+        };
+    }
+
     /** A share coordinator gets a request for each partition, and commits those together that are in progress at the same time. */
     private boolean isPipelined() {
+        return isForShareCoordinator();
+    }
+
+    private boolean isForShareCoordinator() {
         return switch (key) {
             case INITIALIZE_SHARE_GROUP_STATE,
                     READ_SHARE_GROUP_STATE,

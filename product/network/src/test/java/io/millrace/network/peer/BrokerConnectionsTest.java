@@ -12,6 +12,7 @@ import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
+import org.apache.kafka.common.message.WriteShareGroupStateRequestData;
+import org.apache.kafka.common.message.WriteShareGroupStateResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,7 +35,8 @@ class BrokerConnectionsTest {
 
     private final NetworkServer server = new NetworkServer(
             NetworkConfig.DEFAULTS, (magic, socket) -> {}, new BlockingPool("request", BlockingPool.MANY_TASKS));
-    private BrokerConnections connections = new BrokerConnections(0, broker -> Optional.empty(), null, null, 1, 1);
+    private BrokerConnections connections =
+            new BrokerConnections(0, broker -> Optional.empty(), _ -> false, null, null, 1, 1);
 
     @BeforeEach
     void serve() throws IOException {
@@ -42,6 +46,7 @@ class BrokerConnectionsTest {
         connections = new BrokerConnections(
                 0,
                 broker -> broker == BROKER ? Optional.of(address) : Optional.empty(),
+                _ -> false,
                 null,
                 null,
                 TimeUnit.SECONDS.toMillis(20),
@@ -81,6 +86,28 @@ class BrokerConnectionsTest {
         }
 
         assertThat(server.connectionCount()).isEqualTo(1);
+    }
+
+    @Test
+    void stopsWaitingForCoordinatorThatIsFenced() throws Exception {
+        try (var paused = new ServerSocket(0, 10, InetAddress.getLoopbackAddress());
+                var client = new BrokerConnections(
+                        0,
+                        _ -> Optional.of((InetSocketAddress) paused.getLocalSocketAddress()),
+                        id -> id == BROKER,
+                        null,
+                        null,
+                        600_000,
+                        1)) {
+            var write = new WriteShareGroupStateRequestData();
+            var toUnfenced = client.sendLatest(BROKER + 1, write, new WriteShareGroupStateResponseData());
+            var ofOtherKind = client.sendLatest(BROKER, new HeartbeatRequestData(), new HeartbeatResponseData());
+            var toFenced = client.sendLatest(BROKER, write, new WriteShareGroupStateResponseData());
+
+            assertThatThrownBy(() -> toFenced.get(60, TimeUnit.SECONDS)).hasCauseInstanceOf(IOException.class);
+            assertThat(toUnfenced).isNotDone();
+            assertThat(ofOtherKind).isNotDone();
+        }
     }
 
     @Test

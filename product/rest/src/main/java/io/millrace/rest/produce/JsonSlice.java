@@ -11,8 +11,6 @@ import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.rest.RestException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.time.Instant;
-import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -217,7 +215,7 @@ public final class JsonSlice {
     }
 
     public long timeMs() throws IOException {
-return RecordTimestamps.parse(Utils.utf8(content()));
+        return RecordTimestamps.parse(Utils.utf8(content()));
     }
 
     public RestException invalid(String expected) {

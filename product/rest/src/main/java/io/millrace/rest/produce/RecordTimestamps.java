@@ -27,7 +27,10 @@ public final class RecordTimestamps {
         try {
             long ms = new InputNotation()
                     .times()
-                    .timestamp(number == null ? new TextNode(text) : new LongNode(number), InputNotation.Unit.millis, false)
+                    .timestamp(
+                            number == null ? new TextNode(text) : new LongNode(number),
+                            InputNotation.Unit.millis,
+                            false)
                     .toEpochMilli();
             if (ms < 0) {
                 throw new RestException(422, "The timestamp '" + text + "' must not be before 1970");

@@ -22,8 +22,8 @@ public final class Upload {
 
     private static final int PIECE_BYTES = 16 << 10;
 
-/** No byte-order mark starts with a lower byte. */
-private static final int MARK_BYTE_MIN = 0xEF;
+    /** No byte-order mark starts with a lower byte. */
+    private static final int MARK_BYTE_MIN = 0xEF;
 
     private final BodyMemory.Share memory;
     private final List<OutgoingRecord> records = new ArrayList<>();
@@ -69,19 +69,19 @@ private static final int MARK_BYTE_MIN = 0xEF;
     }
 
     /** The body without a byte-order mark, and converted to UTF-8 if the mark is that of UTF-16. */
-public byte[] text() {
-if (body.length > 0 && Byte.toUnsignedInt(body[0]) >= MARK_BYTE_MIN) {
-memory.use(2L * body.length);
-try (var in = new TextInput(new ByteArrayInputStream(body))) {
-body = in.readAllBytes();
-} catch (IOException _) {
-throw new RestException(400, "The body is not valid UTF-16, although its byte-order mark says so");
-}
-}
-return body;
-}
+    public byte[] text() {
+        if (body.length > 0 && Byte.toUnsignedInt(body[0]) >= MARK_BYTE_MIN) {
+            memory.use(2L * body.length);
+            try (var in = new TextInput(new ByteArrayInputStream(body))) {
+                body = in.readAllBytes();
+            } catch (IOException _) {
+                throw new RestException(400, "The body is not valid UTF-16, although its byte-order mark says so");
+            }
+        }
+        return body;
+    }
 
-public List<OutgoingRecord> records() {
+    public List<OutgoingRecord> records() {
         return records;
     }
 

@@ -1,6 +1,5 @@
 package io.millrace.rest.send;
 
-import io.millrace.rest.produce.RecordTimestamps;
 import com.google.common.base.Suppliers;
 import com.google.common.primitives.Bytes;
 import io.millrace.formats.registry.RecordPart;
@@ -12,6 +11,7 @@ import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.JsonSlice;
 import io.millrace.rest.produce.OutgoingRecord;
+import io.millrace.rest.produce.RecordTimestamps;
 import io.millrace.rest.produce.SchemaEncoders;
 import io.millrace.rest.produce.Upload;
 import java.io.IOException;
@@ -113,10 +113,10 @@ final class RecordTemplate {
     }
 
     boolean encodesValues() {
-return values != null;
-}
+        return values != null;
+    }
 
-boolean parsesValues() {
+    boolean parsesValues() {
         return keyField != null;
     }
 

@@ -39,9 +39,9 @@ public final class SendRequest implements RecordIntake.BodyFormat {
     private enum Layout {
         RAW,
         LINES,
-JSON_LINES,
-RECORDS,
-BINARY_EVENT,
+        JSON_LINES,
+        RECORDS,
+        BINARY_EVENT,
         STRUCTURED_EVENT,
         EVENT_BATCH
     }
@@ -91,21 +91,23 @@ BINARY_EVENT,
             return Layout.BINARY_EVENT;
         }
         return switch (type) {
-            case "application/x-ndjson", "application/ndjson", "application/jsonl", "application/jsonlines" -> Layout.JSON_LINES;
+            case "application/x-ndjson", "application/ndjson", "application/jsonl", "application/jsonlines" ->
+                Layout.JSON_LINES;
             default -> Layout.RAW;
         };
     }
 
     @Override
     public boolean isQuick(int bodyBytes) {
-        boolean parses = template.parsesValues() || (layout != Layout.RAW && layout != Layout.LINES && layout != Layout.JSON_LINES);
+        boolean parses = template.parsesValues()
+                || (layout != Layout.RAW && layout != Layout.LINES && layout != Layout.JSON_LINES);
         return !template.usesRegistry() && bodyBytes <= (parses ? JsonSlice.QUICK_BYTES_MAX : QUICK_BYTES_MAX);
     }
 
     @Override
     public void decode(Upload upload) throws IOException {
         boolean isText = layout == Layout.EVENT_BATCH || (layout == Layout.RAW && template.encodesValues());
-ByteBuffer body = ByteBuffer.wrap(isText ? upload.text() : upload.body());
+        ByteBuffer body = ByteBuffer.wrap(isText ? upload.text() : upload.body());
         switch (layout) {
             case RAW -> template.add(upload, null, body, List.of());
             case LINES, JSON_LINES, RECORDS -> addLines(upload);
@@ -148,36 +150,38 @@ ByteBuffer body = ByteBuffer.wrap(isText ? upload.text() : upload.body());
             int end = found < 0 ? body.length : found;
             int length = end - start - (end > start && body[end - 1] == '\r' ? 1 : 0);
             if (layout == Layout.LINES ? length > 0 : !isBlank(body, start, end)) {
-ByteBuffer line = ByteBuffer.wrap(body, start, length).slice();
-if (layout == Layout.JSON_LINES && number == 1 && (found < 0 || length == 1)) {
-requireOneValue(line);
-}
-addLine(upload, number, line);
+                ByteBuffer line = ByteBuffer.wrap(body, start, length).slice();
+                if (layout == Layout.JSON_LINES && number == 1 && (found < 0 || length == 1)) {
+                    requireOneValue(line);
+                }
+                addLine(upload, number, line);
             }
             start = end + 1;
         }
     }
 
     private static boolean isBlank(byte[] body, int start, int end) {
-for (int i = start; i < end; i++) {
-if (body[i] != ' ' && body[i] != '\t' && body[i] != '\r') {
-return false;
-}
-}
-return true;
-}
+        for (int i = start; i < end; i++) {
+            if (body[i] != ' ' && body[i] != '\t' && body[i] != '\r') {
+                return false;
+            }
+        }
+        return true;
+    }
 
-/** Notices NDJSON without its line breaks, and an indented document. Other lines are not parsed. */
-private static void requireOneValue(ByteBuffer firstLine) throws IOException {
-try {
-var _ = JsonSlice.of("line", firstLine);
-} catch (RestException _) {
-throw new RestException(422, "Line 1 is not one JSON value, as NDJSON needs. With curl, keep the line breaks with --data-binary."
-+ " For one document add format=raw, and for other text format=lines");
-}
-}
+    /** Notices NDJSON without its line breaks, and an indented document. Other lines are not parsed. */
+    private static void requireOneValue(ByteBuffer firstLine) throws IOException {
+        try {
+            var _ = JsonSlice.of("line", firstLine);
+        } catch (RestException _) {
+            throw new RestException(
+                    422,
+                    "Line 1 is not one JSON value, as NDJSON needs. With curl, keep the line breaks with --data-binary."
+                            + " For one document add format=raw, and for other text format=lines");
+        }
+    }
 
-private void addLine(Upload upload, int number, ByteBuffer line) throws IOException {
+    private void addLine(Upload upload, int number, ByteBuffer line) throws IOException {
         try {
             if (layout != Layout.RECORDS) {
                 template.add(upload, null, line, List.of());

@@ -53,4 +53,11 @@ public record RestCall(
     public CompletableFuture<?> checkLogin() {
         return logins.principalOfProgram(http, requests.identity().address());
     }
+
+    /** A copy of a leader's response that fails when that broker is fenced. */
+    public <T> CompletableFuture<T> untilFenced(int leader, CompletableFuture<T> response) {
+        CompletableFuture<T> watched = response.copy();
+        FencingWatch.start(watched, leader, this::image, http.eventLoop());
+        return watched;
+    }
 }

@@ -127,7 +127,9 @@ final class ReceiveRequest implements PollSteps.Task {
                 .toList());
         try {
             List<LockedRecords> locked = Await.response(
-                    records.isEmpty() ? locks : locks.copy().orTimeout(FURTHER_LEADER_MS, TimeUnit.MILLISECONDS));
+                    records.isEmpty()
+                            ? call.untilFenced(leader, locks)
+                            : locks.copy().orTimeout(FURTHER_LEADER_MS, TimeUnit.MILLISECONDS));
             ShareFetchResponseData response = fetch.join();
             List<PartitionData> fetched = QueueTopic.partitions(response);
             ifUnsent.add(() -> settle(

@@ -123,7 +123,7 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
                 receipts.stream().map(receipt -> receipt.settlement(type)).toList());
         CompletableFuture<SettleRecordsOperation.Response> response = leader == PartitionImage.NO_LEADER
                 ? CompletableFuture.failedFuture(Errors.LEADER_NOT_AVAILABLE.exception())
-                : call.requests().call(SettleRecordsOperation.TYPE, request);
+                : call.untilFenced(leader, call.requests().call(SettleRecordsOperation.TYPE, request));
         return response.thenAccept(results -> {
                     for (int i = 0; i < receipts.size(); i++) {
                         if (results.errors().get(i) != Errors.NONE) {

@@ -5,8 +5,8 @@ import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.StrictFetchLimitField;
+import io.millrace.rest.RestCall;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -25,12 +25,13 @@ import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartiti
 import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Asks the leaders of a topic for committed records and offsets, as a user. Blocks for the response, but never waits for new records. */
-record CommittedReads(UserRequests requests, TopicImage topic) {
+record CommittedReads(RestCall call, TopicImage topic) {
     /** The first version with topic ids. */
     private static final short FETCH_VERSION = 13;
 
@@ -62,8 +63,7 @@ record CommittedReads(UserRequests requests, TopicImage topic) {
                 .setMaxWaitMs(DOWNLOAD_WAIT_MS)
                 .setMaxBytes(bytesMax)
                 .setTopics(List.of(wanted));
-        FetchResponseData response =
-                Await.response(requests.send(leader, ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData()));
+        FetchResponseData response = ask(leader, ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData());
         if (response.responses().isEmpty()) {
             throw new IOException("Broker " + leader + " has throttled or rejected the fetch");
         }
@@ -102,18 +102,28 @@ record CommittedReads(UserRequests requests, TopicImage topic) {
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
                 .setTopics(List.of(wanted));
-        var response = requests.send(
+        var response = ask(
                 requireLeader(partitions.getFirst()),
                 ApiKeys.LIST_OFFSETS,
                 LIST_OFFSETS_VERSION,
                 request,
                 new ListOffsetsResponseData());
         Map<Integer, Long> offsets = new HashMap<>();
-        for (var found : Await.response(response).topics().getFirst().partitions()) {
+        for (var found : response.topics().getFirst().partitions()) {
             requireNone(found.partitionIndex(), found.errorCode());
             offsets.put(found.partitionIndex(), found.offset());
         }
         return offsets;
+    }
+
+    private <T extends ApiMessage> T ask(int leader, ApiKeys key, short version, ApiMessage request, T response)
+            throws IOException {
+        try {
+            return Await.response(
+                    call.untilFenced(leader, call.requests().send(leader, key, version, request, response)));
+        } catch (IOException e) {
+            throw new IOException("Broker " + leader + " does not answer: " + e.getMessage(), e);
+        }
     }
 
     private int requireLeader(int partition) throws IOException {

@@ -88,7 +88,7 @@ final class CursorReader {
     private static ReadCursor start(RestCall call, TopicImage topic, Optional<ReadCursor.Span> chosen, StartPoint from)
             throws IOException {
         ReadCursor cursor = ReadCursor.of(topic.id(), topic.partitions().size(), chosen);
-        new CommittedReads(call.requests(), topic)
+        new CommittedReads(call, topic)
                 .offsets(cursor.inTurn().boxed().toList(), from)
                 .forEach(cursor::moveTo);
         return cursor;
@@ -138,7 +138,7 @@ final class CursorReader {
         problem = null;
         followTopic(output);
         long startNanos = System.nanoTime();
-        var step = new Step(new CommittedReads(call.requests(), topic), output, shared);
+        var step = new Step(new CommittedReads(call, topic), output, shared);
         while (hasMore() && !output.isFull() && System.nanoTime() - startNanos < STEP_NANOS) {
             step.readNext();
         }

@@ -2,7 +2,7 @@ package io.millrace.sql.continuous;
 
 import io.millrace.sql.QueryException;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Config;
@@ -14,25 +14,38 @@ import org.apache.kafka.common.errors.TopicExistsException;
 
 /** Prepares the topic into which a continuous query writes. */
 final class OutputTopic {
+    private static final long DEFAULT_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
+
     private OutputTopic() {}
 
     /** Negative if the timestamps of rows do not limit the retention. Kafka's default if the user may not read the configuration. */
     static long retentionMs(ContinuousClients clients, String topic) {
+        return config(clients, topic)
+                .map(config -> {
+                    boolean expires = config.get("cleanup.policy").value().contains("delete")
+                            && config.get("message.timestamp.type").value().equals("CreateTime");
+                    return expires ? retentionMs(config) : -1;
+                })
+                .orElse(DEFAULT_RETENTION_MS);
+    }
+
+    private static long retentionMs(Config config) {
+        return Long.parseLong(config.get("retention.ms").value());
+    }
+
+    private static Optional<Config> config(ContinuousClients clients, String topic) {
         var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         try {
-            Config config = Objects.requireNonNull(ContinuousClients.await(
+            return Optional.ofNullable(ContinuousClients.await(
                             clients.admin().describeConfigs(List.of(resource)).all())
                     .get(resource));
-            boolean expires = config.get("cleanup.policy").value().contains("delete")
-                    && config.get("message.timestamp.type").value().equals("CreateTime");
-            return expires ? Long.parseLong(config.get("retention.ms").value()) : -1;
         } catch (TopicAuthorizationException withoutDescribeConfigs) {
-            return TimeUnit.DAYS.toMillis(7);
+            return Optional.empty();
         }
     }
 
     /**
-     * Creates a missing topic with the input's number of partitions.
+     * Creates a missing topic with the input's number of partitions. It also gets a long retention of the input, because rows keep their times.
      *
      * @param hasExplicitStart the user has said where a group without offsets starts
      */
@@ -54,6 +67,10 @@ final class OutputTopic {
         }
         if (partitions.isEmpty()) {
             var topic = new NewTopic(pipeline.output(), Optional.of(inputPartitions), Optional.empty());
+            config(clients, pipeline.input())
+                    .map(OutputTopic::retentionMs)
+                    .filter(ms -> ms < 0 || ms > DEFAULT_RETENTION_MS)
+                    .ifPresent(ms -> topic.configs(Map.of("retention.ms", ms.toString())));
             try {
                 ContinuousClients.await(
                         clients.admin().createTopics(List.of(topic)).all());

@@ -74,14 +74,21 @@ class ContinuousSqlIT {
             this.cluster = cluster;
             this.producer = producer;
             this.temporary = temporary;
-            input = cluster.createTopic("input", PARTITIONS, Map.of());
-            copies = cluster.createTopic("copies", PARTITIONS, Map.of());
+            input = cluster.createTopic("input", PARTITIONS, Map.of("retention.ms", "-1"));
+            copies = input + "-copies";
             counts = cluster.createTopic("counts", 1, Map.of());
         }
 
         void run() {
             var firstFilter = filter();
             var firstCount = count("1h");
+            awaitMessage(firstFilter, "Reading");
+            cluster.awaitInSync(copies);
+            assertThat(cluster.broker(0)
+                            .millrace("topic", "describe", copies)
+                            .assertSucceeded()
+                            .out())
+                    .containsPattern("retention.ms\\W+-1");
             awaitProgress();
             awaitMessage(filter(), "Reading");
             var secondCount = count("1h");

@@ -2,15 +2,14 @@ package io.millrace.rest.produce;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.ForwardedUser;
+import io.millrace.rest.FencingWatch;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.RequestWrite.Part;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
-import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,7 +54,6 @@ final class SharedBatches {
     private static final int IN_FLIGHT_MAX = 2;
     private static final int REQUEST_BYTES_MAX = 1 << 20;
     private static final int RETRY_MS = 100;
-    private static final int FENCING_CHECK_MS = 500;
 
     private final ScheduledExecutorService eventLoop;
     private final Supplier<ClusterImage> image;
@@ -165,11 +163,9 @@ final class SharedBatches {
                 .thenCompose(all -> produce(leader, all))
                 .thenApply(data -> data.responses().iterator().next().partitionResponses().stream()
                         .collect(Collectors.toMap(PartitionProduceResponse::index, each -> each)));
-        var watch = eventLoop.scheduleWithFixedDelay(
-                () -> failIfFenced(leader, response), FENCING_CHECK_MS, FENCING_CHECK_MS, TimeUnit.MILLISECONDS);
+        FencingWatch.start(response, leader, image, eventLoop);
         var _ = response.whenCompleteAsync(
                 (results, failure) -> {
-                    watch.cancel(false);
                     for (Batch batch : batches) {
                         if (failure == null) {
                             answered(
@@ -182,14 +178,6 @@ final class SharedBatches {
                     }
                 },
                 eventLoop);
-    }
-
-    /** A leader that has lost its power or network does not close its connections. */
-    private void failIfFenced(int leader, CompletableFuture<?> response) {
-        BrokerRegistration broker = image.get().brokers().get(leader);
-        if (broker == null || broker.fenced()) {
-            response.completeExceptionally(new IOException("Broker " + leader + " is fenced."));
-        }
     }
 
     private static CompletableFuture<ProduceResponseData> produce(int leader, List<Batch> batches) {

@@ -38,7 +38,8 @@ class LauncherMemoryTest extends LauncherFixture {
     void otherCommandsTakeTheirShareOfTheMachine(long machineMb, String heap) throws Exception {
         machineHas(machineMb);
 
-        assertThat(memoryOptions("backup")).containsExactly(heap, "-XX:+UseSerialGC");
+        assertThat(memoryOptions("topic")).containsExactly(heap, "-XX:+UseSerialGC");
+        assertThat(memoryOptions("backup")).containsExactly(heap, "-XX:+UseG1GC");
     }
 
     @Test

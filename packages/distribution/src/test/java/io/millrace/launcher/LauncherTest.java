@@ -197,7 +197,7 @@ class LauncherTest extends LauncherFixture {
                 List.of("bench", "sql q", "consume t", "consume t -n 1 --where x", "produce t --file=" + large)) {
             sandbox.run(launcher, command.split(" ", -1));
             assertThat(sandbox.calls("java").getLast())
-                    .contains("-Xms96m", "--enable-native-access")
+                    .contains("-Xms160m", "--enable-native-access")
                     .doesNotContain("TieredStopAtLevel");
         }
         for (String command :

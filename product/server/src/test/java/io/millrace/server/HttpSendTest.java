@@ -372,17 +372,19 @@ class HttpSendTest {
                 "Ce-Id",
                 "a%20b+5%",
                 "ce-source",
-                "/s",
+                "/%FC",
                 "ce-specversion",
                 "1.0",
                 "ce-type",
-                "t");
+                "%C3%BC");
         String whole = "k " + event + " content-type=" + structured;
         assertThat(stored("events"))
                 .containsExactly(
                         whole,
                         whole,
-                        "- data content-type=text/plain ce_id=a b+5% ce_source=/s ce_specversion=1.0 ce_type=t");
+                        latin(
+                                Utils.utf8(
+                                        "- data content-type=text/plain ce_id=a b+5% ce_source=/ü ce_specversion=1.0 ce_type=ü")));
     }
 
     @Test

@@ -10,7 +10,6 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.zip.GZIPInputStream;
 
 /** The body of one request, and the records that are made of it. Its methods throw if memory is short. For one thread at a time. */
 public final class Upload {
@@ -38,7 +37,7 @@ public final class Upload {
 
     void decompress(int bytesMax) {
         var plain = new ByteArrayOutputStream();
-        try (var gzip = new GZIPInputStream(new ByteArrayInputStream(body), PIECE_BYTES)) {
+        try (var gzip = new GzipBody(body, PIECE_BYTES)) {
             byte[] piece = new byte[PIECE_BYTES];
             for (int length = gzip.read(piece); length >= 0; length = gzip.read(piece)) {
                 if (length > bytesMax - plain.size()) {

@@ -1,5 +1,6 @@
 package io.millrace.rest.send;
 
+import com.google.common.base.Utf8;
 import io.millrace.http.HttpCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.JsonSlice;
@@ -67,13 +68,14 @@ final class CloudEventBinding {
         }
     }
 
-    /** Some libraries do not encode values, so a percent sign without digits stays. */
+    /** Some libraries do not encode values, so a percent sign without digits stays, and Latin-1 is converted to UTF-8. */
     private static byte[] decode(String value) {
         boolean isQuoted = value.length() > 1 && value.startsWith("\"") && value.endsWith("\"");
         String unquoted = isQuoted ? value.substring(1, value.length() - 1).replaceAll("\\\\(.)", "$1") : value;
-        return ESCAPE.matcher(unquoted)
+        String text = ESCAPE.matcher(unquoted)
                 .replaceAll(escape ->
-                        Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))))
-                .getBytes(StandardCharsets.ISO_8859_1);
+                        Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
+        byte[] bytes = text.getBytes(StandardCharsets.ISO_8859_1);
+        return Utf8.isWellFormed(bytes) ? bytes : text.getBytes(StandardCharsets.UTF_8);
     }
 }

@@ -116,6 +116,37 @@ class HttpReadTest {
     }
 
     @Test
+    void startsAtTheTimeOfRecordsAndNotOfCommitMarkers() throws Exception {
+        api.create("old", 2);
+        long hourAgo = System.currentTimeMillis() - 3_600_000;
+        try (var producer = api.producer(Map.of("transactional.id", "old"))) {
+            producer.initTransactions();
+            for (int ms : List.of(1, 2, 4, 3)) {
+                producer.beginTransaction();
+                for (int partition = 0; partition < 2; partition++) {
+                    producer.send(new ProducerRecord<>("old", partition, hourAgo + ms, "k", "at " + ms))
+                            .get();
+                }
+                producer.commitTransaction();
+            }
+        }
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> valuesOf(page("old", "")).size() == 8);
+        JsonNode first = page("old", "limit=1&from=@" + (hourAgo + 4));
+        assertThat(valuesOf(first)).containsExactly("at 4");
+        assertThat(valuesOf(page("old", "partition=0&" + after(first)))).containsExactly("at 3");
+        assertThat(valuesOf(page("old", "partition=1&" + after(first)))).containsExactly("at 4", "at 3");
+
+        JsonNode none = page("old", "from=15m");
+        assertThat(valuesOf(none)).isEmpty();
+        try (var producer = api.producer(Map.of())) {
+            producer.send(new ProducerRecord<>("old", 0, hourAgo, "k", "late")).get();
+        }
+        assertThat(valuesOf(page("old", "wait=50s&" + after(none)))).containsExactly("late");
+    }
+
+    @Test
     void filtersAndDecodesAsConsumeDoes() throws Exception {
         api.create("mixed", 1);
         api.send("mixed", 0, "{\n\"id\":12345678901234567890123,\"sum\":12.5}", "text", "\0\0\0\0\7avro");

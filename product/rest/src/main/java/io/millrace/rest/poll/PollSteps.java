@@ -59,13 +59,13 @@ public final class PollSteps {
     }
 
     /** The threads for one kind of request. */
-    public record Pool(Executor threads, RecordWatch watch) {
+    public record Pool(Executor threads, RecordWatch watch, LeaderWaits waits) {
         private static final int HEAP_BYTES_PER_THREAD = 32 << 20;
+        private static final long OVERDUE_MS = 1_000;
 
         public static Pool named(String name, RecordWatch watch) {
-            return new Pool(
-                    new BlockingPool(name, Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_THREAD, 4, 16)),
-                    watch);
+            int size = Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_THREAD, 4, 16);
+            return new Pool(new BlockingPool(name, size), watch, new LeaderWaits(size / 2, OVERDUE_MS));
         }
     }
 
@@ -115,6 +115,19 @@ public final class PollSteps {
 
     public boolean isAbandoned() {
         return abandoned;
+    }
+
+    /** Throws if a leader is to get no further request now, because too many steps wait for overdue responses. */
+    public void requireResponsive(int leader) throws IOException {
+        pool.waits().requireRoom(leader);
+    }
+
+    /** Blocks for the response of a leader. Fails early if that broker is fenced, or by the limit of {@link LeaderWaits}. */
+    public <T> T await(int leader, CompletableFuture<T> response) throws IOException {
+        CompletableFuture<T> watched = call.untilFenced(leader, response);
+        return leader == call.sources().broker().id()
+                ? Await.response(watched)
+                : pool.waits().await(leader, watched);
     }
 
     /** Starts the next step, behind those of other requests. */

@@ -120,16 +120,16 @@ final class ReceiveRequest implements PollSteps.Task {
 
     private void fetchFromLeader(QueueTopic queue, List<Integer> partitions) throws IOException {
         int leader = queue.leader(partitions.getFirst());
+        steps.requireResponsive(leader);
         Uuid delivery = Uuid.randomUuid();
         var fetch = queue.fetch(partitions, delivery, records.room());
         var locks = fetch.thenApply(response -> QueueTopic.partitions(response).stream()
                 .map(data -> new LockedRecords(queue.topic().id(), delivery, data))
                 .toList());
         try {
-            List<LockedRecords> locked = Await.response(
-                    records.isEmpty()
-                            ? call.untilFenced(leader, locks)
-                            : locks.copy().orTimeout(FURTHER_LEADER_MS, TimeUnit.MILLISECONDS));
+            List<LockedRecords> locked = records.isEmpty()
+                    ? steps.await(leader, locks)
+                    : Await.response(locks.copy().orTimeout(FURTHER_LEADER_MS, TimeUnit.MILLISECONDS));
             ShareFetchResponseData response = fetch.join();
             List<PartitionData> fetched = QueueTopic.partitions(response);
             ifUnsent.add(() -> settle(

@@ -1,12 +1,12 @@
 package io.millrace.rest.read;
 
-import io.millrace.broker.lag.Await;
 import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.StrictFetchLimitField;
 import io.millrace.rest.RestCall;
+import io.millrace.rest.poll.PollSteps;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -31,7 +31,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Asks the leaders of a topic for committed records and offsets, as a user. Blocks for the response, but never waits for new records. */
-record CommittedReads(RestCall call, TopicImage topic) {
+record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
     /** The first version with topic ids. */
     private static final short FETCH_VERSION = 13;
 
@@ -119,8 +119,8 @@ record CommittedReads(RestCall call, TopicImage topic) {
     private <T extends ApiMessage> T ask(int leader, ApiKeys key, short version, ApiMessage request, T response)
             throws IOException {
         try {
-            return Await.response(
-                    call.untilFenced(leader, call.requests().send(leader, key, version, request, response)));
+            steps.requireResponsive(leader);
+            return steps.await(leader, call.requests().send(leader, key, version, request, response));
         } catch (IOException e) {
             throw new IOException("Broker " + leader + " does not answer: " + e.getMessage(), e);
         }

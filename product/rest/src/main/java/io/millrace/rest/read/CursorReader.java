@@ -37,6 +37,7 @@ final class CursorReader {
     private static final long STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private final RestCall call;
+    private final PollSteps steps;
     private final ReadQuery query;
 
     /** The partitions that may have records behind the cursor. */
@@ -59,8 +60,9 @@ final class CursorReader {
         boolean isFull();
     }
 
-    private CursorReader(RestCall call, ReadQuery query, TopicImage topic, ReadCursor cursor) {
+    private CursorReader(RestCall call, PollSteps steps, ReadQuery query, TopicImage topic, ReadCursor cursor) {
         this.call = call;
+        this.steps = steps;
         this.query = query;
         this.topic = topic;
         this.cursor = cursor;
@@ -70,7 +72,7 @@ final class CursorReader {
     }
 
     /** @throws IOException if a leader does not say where to start */
-    static CursorReader open(RestCall call, StartPoint fromByDefault) throws IOException {
+    static CursorReader open(RestCall call, PollSteps steps, StartPoint fromByDefault) throws IOException {
         TopicImage topic = PollSteps.readableTopic(call, call.http().parameter("topic"), _ -> true);
         ReadQuery query = ReadQuery.of(call, fromByDefault);
         Optional<ReadCursor> given = Optional.ofNullable(
@@ -80,17 +82,23 @@ final class CursorReader {
                 .map(cursor -> query.partitions().map(cursor::limitedTo).orElse(cursor));
         return new CursorReader(
                 call,
+                steps,
                 query,
                 topic,
-                given.isPresent() ? given.get() : start(call, topic, query.partitions(), query.from()));
+                given.isPresent()
+                        ? given.get()
+                        : start(new CommittedReads(call, steps, topic), query.partitions(), query.from()));
     }
 
-    private static ReadCursor start(RestCall call, TopicImage topic, Optional<ReadCursor.Span> chosen, StartPoint from)
+    private static ReadCursor start(CommittedReads leaders, Optional<ReadCursor.Span> chosen, StartPoint from)
             throws IOException {
+        TopicImage topic = leaders.topic();
         ReadCursor cursor = ReadCursor.of(topic.id(), topic.partitions().size(), chosen);
-        new CommittedReads(call, topic)
-                .offsets(cursor.inTurn().boxed().toList(), from)
-                .forEach(cursor::moveTo);
+        leaders.offsets(cursor.inTurn().boxed().toList(), from).forEach(cursor::moveTo);
+        if (from instanceof StartPoint.Time(long ms)) {
+            // ListOffsets also finds aborted records, and markers with the time of their commit.
+            cursor.searchFor(ms);
+        }
         return cursor;
     }
 
@@ -138,7 +146,7 @@ final class CursorReader {
         problem = null;
         followTopic(output);
         long startNanos = System.nanoTime();
-        var step = new Step(new CommittedReads(call, topic), output, shared);
+        var step = new Step(new CommittedReads(call, steps, topic), output, shared);
         while (hasMore() && !output.isFull() && System.nanoTime() - startNanos < STEP_NANOS) {
             step.readNext();
         }
@@ -156,7 +164,7 @@ final class CursorReader {
                     "topic",
                     "The cursor is not one of this topic " + topic.name()
                             + ", which may have been deleted and created again");
-            rewind(start(call, topic, cursor.chosen(), new StartPoint.Beginning()));
+            rewind(start(new CommittedReads(call, steps, topic), cursor.chosen(), new StartPoint.Beginning()));
             output.gap(gap);
         }
         cursor.growTo(topic.partitions().size());
@@ -168,6 +176,11 @@ final class CursorReader {
             throw new RestException(410, message + ". To continue with the records that exist, add gaps=skip");
         }
         return JsonNodeFactory.instance.objectNode().put("reason", reason).put("message", message);
+    }
+
+    private void reachEnd(int partition) {
+        unread.clear(partition);
+        cursor.endSearch(partition);
     }
 
     private void fail(int partition, IOException failure) {
@@ -210,7 +223,7 @@ final class CursorReader {
                 boolean isEmpty =
                         data.errorCode() == Errors.NONE.code() && data.records().sizeInBytes() == 0;
                 if (isEmpty && cursor.offset(partition) >= data.lastStableOffset()) {
-                    unread.clear(partition);
+                    reachEnd(partition);
                 } else if (isEmpty && hadRoom) {
                     fail(partition, new IOException("its leader has sent no records yet"));
                 } else if (!isEmpty && (hadRoom || continues())) {
@@ -268,7 +281,9 @@ final class CursorReader {
                         (offset, size) -> leaders.records(
                                 fetch(List.of(partition), _ -> offset, size).getFirst()));
                 cursor.moveTo(partition, batches.nextOffset());
-                unread.set(partition, batches.nextOffset() < data.lastStableOffset());
+                if (batches.nextOffset() >= data.lastStableOffset()) {
+                    reachEnd(partition);
+                }
             } catch (IOException e) {
                 fail(partition, e);
             } catch (UncheckedIOException e) {
@@ -296,7 +311,9 @@ final class CursorReader {
         @Override
         public boolean visit(int partition, Record entry) {
             RecordFields fields = RecordFields.of(partition, entry);
-            byte[] json = query.matches(fields) ? query.printer().json(fields, Map.of()) : null;
+            byte[] json = cursor.admit(partition, entry.timestamp()) && query.matches(fields)
+                    ? query.printer().json(fields, Map.of())
+                    : null;
             cursor.moveTo(partition, entry.offset() + 1);
             if (json != null) {
                 output.record(json);

@@ -109,7 +109,7 @@ final class EventStream implements PollSteps.Task, CursorReader.Output, HttpBody
     @Override
     public void step(List<Integer> ready) throws IOException {
         try {
-            reader = reader == null ? CursorReader.open(call, new StartPoint.End()) : reader;
+            reader = reader == null ? CursorReader.open(call, steps, new StartPoint.End()) : reader;
         } catch (IOException e) {
             if (steps.elapsedMs() >= PollSteps.PATIENCE_MS) {
                 throw e;

@@ -50,7 +50,7 @@ final class PageRequest implements PollSteps.Task, CursorReader.Output {
     @Override
     public void step(List<Integer> ready) throws IOException {
         try {
-            reader = reader == null ? CursorReader.open(call, new StartPoint.Beginning()) : reader;
+            reader = reader == null ? CursorReader.open(call, steps, new StartPoint.Beginning()) : reader;
         } catch (IOException e) {
             retry(e, null);
             return;

@@ -19,7 +19,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  *   int64     the second half of the topic id
  *   varint    the first partition, or -1 for all partitions, also later ones
  *   varint    the partition to read first, so that a busy one does not hold up the others
- *   varlong   for each partition: its offset, minus that of the partition before
+ *   varlong   the timestamp of {@link #searchFor}
+ *   varlong   for each partition: its position, minus that of the partition before
  * </pre>
  */
 final class ReadCursor {
@@ -32,17 +33,21 @@ final class ReadCursor {
 
     private final long topicId;
     private final int selection;
-    private long[] offsets;
+    /** Twice the offset, plus 1 while the partition is searched for the timestamp. */
+    private long[] positions;
+
+    private long searchedMs;
     private int turn;
 
     /** Consecutive partitions, including the last. */
     record Span(int first, int last) {}
 
-    private ReadCursor(long topicId, int selection, int turn, long[] offsets) {
+    private ReadCursor(long topicId, int selection, int turn, long searchedMs, long[] positions) {
         this.topicId = topicId;
         this.selection = selection;
         this.turn = turn;
-        this.offsets = offsets;
+        this.searchedMs = searchedMs;
+        this.positions = positions;
     }
 
     /** A cursor at offset 0 of the chosen partitions, or else of all. */
@@ -58,6 +63,7 @@ final class ReadCursor {
                 topicId.getLeastSignificantBits(),
                 chosen.isEmpty() ? ALL : span.first(),
                 span.first(),
+                0,
                 new long[checked(span.last() - span.first() + 1)]);
     }
 
@@ -83,33 +89,35 @@ final class ReadCursor {
         long topicId = bytes.getLong();
         int selection = ByteUtils.readVarint(bytes);
         int turn = ByteUtils.readVarint(bytes);
-        LongStream.Builder offsets = LongStream.builder();
-        long offset = 0;
+        long searchedMs = ByteUtils.readVarlong(bytes);
+        LongStream.Builder positions = LongStream.builder();
+        long position = 0;
         while (bytes.hasRemaining()) {
-            offset += ByteUtils.readVarlong(bytes);
-            Preconditions.checkArgument(offset >= 0);
-            offsets.add(offset);
+            position += ByteUtils.readVarlong(bytes);
+            positions.add(position);
         }
-        var cursor = new ReadCursor(topicId, selection, turn, offsets.build().toArray());
-        Preconditions.checkArgument(selection >= ALL && cursor.has(turn) && cursor.offsets.length <= PARTITIONS_MAX);
+        var cursor = new ReadCursor(
+                topicId, selection, turn, searchedMs, positions.build().toArray());
+        Preconditions.checkArgument(selection >= ALL && cursor.has(turn) && cursor.positions.length <= PARTITIONS_MAX);
         return cursor;
     }
 
     String text() {
         ByteBuffer bytes =
-                TokenText.start(KIND, (offsets.length + 2) * NUMBER_BYTES_MAX).putLong(topicId);
+                TokenText.start(KIND, (positions.length + 3) * NUMBER_BYTES_MAX).putLong(topicId);
         ByteUtils.writeVarint(selection, bytes);
         ByteUtils.writeVarint(turn, bytes);
+        ByteUtils.writeVarlong(searchedMs, bytes);
         long previous = 0;
-        for (long offset : offsets) {
-            ByteUtils.writeVarlong(offset - previous, bytes);
-            previous = offset;
+        for (long position : positions) {
+            ByteUtils.writeVarlong(position - previous, bytes);
+            previous = position;
         }
         return TokenText.encode(bytes);
     }
 
     ReadCursor copy() {
-        return new ReadCursor(topicId, selection, turn, offsets.clone());
+        return new ReadCursor(topicId, selection, turn, searchedMs, positions.clone());
     }
 
     /** The same offsets for some of its partitions. */
@@ -121,8 +129,8 @@ final class ReadCursor {
                             + ". Leave out the parameter partition");
         }
         long[] kept = new long[checked(span.last() - span.first() + 1)];
-        Arrays.setAll(kept, i -> has(span.first() + i) ? offset(span.first() + i) : 0);
-        return new ReadCursor(topicId, span.first(), Math.clamp(turn, span.first(), span.last()), kept);
+        Arrays.setAll(kept, i -> has(span.first() + i) ? positions[span.first() + i - first()] : 0);
+        return new ReadCursor(topicId, span.first(), Math.clamp(turn, span.first(), span.last()), searchedMs, kept);
     }
 
     boolean fits(TopicImage topic) {
@@ -137,8 +145,8 @@ final class ReadCursor {
 
     /** Adds new partitions from their beginning, unless the reader has chosen some. */
     void growTo(int partitionCount) {
-        if (selection == ALL && partitionCount > offsets.length) {
-            offsets = Arrays.copyOf(offsets, checked(partitionCount));
+        if (selection == ALL && partitionCount > positions.length) {
+            positions = Arrays.copyOf(positions, checked(partitionCount));
         }
     }
 
@@ -148,7 +156,7 @@ final class ReadCursor {
 
     /** The partition behind its last one. */
     int end() {
-        return first() + offsets.length;
+        return first() + positions.length;
     }
 
     boolean has(int partition) {
@@ -156,11 +164,33 @@ final class ReadCursor {
     }
 
     long offset(int partition) {
-        return offsets[partition - first()];
+        return positions[partition - first()] >>> 1;
     }
 
     void moveTo(int partition, long offset) {
-        offsets[partition - first()] = offset;
+        positions[partition - first()] = (offset << 1) | (isSearched(partition) ? 1 : 0);
+    }
+
+    /** Leaves out the records of each partition that come before the first with this timestamp or a later one. */
+    void searchFor(long timestampMs) {
+        searchedMs = timestampMs;
+        Arrays.setAll(positions, i -> positions[i] | 1);
+    }
+
+    /** Returns false for a record that the search leaves out. Any other ends the search in its partition. */
+    boolean admit(int partition, long timestampMs) {
+        if (timestampMs >= searchedMs) {
+            endSearch(partition);
+        }
+        return !isSearched(partition);
+    }
+
+    void endSearch(int partition) {
+        positions[partition - first()] &= ~1L;
+    }
+
+    private boolean isSearched(int partition) {
+        return (positions[partition - first()] & 1) != 0;
     }
 
     void turnTo(int partition) {

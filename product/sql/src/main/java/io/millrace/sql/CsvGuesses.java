@@ -11,6 +11,9 @@ public final class CsvGuesses {
     private static final String LAYOUT = """
             SELECT unnest(list_filter([
                 CASE WHEN SkipRows > 0 THEN 'the first ' || SkipRows || ' line(s) are left out' END,
+                CASE WHEN HasHeader AND regexp_full_match(Columns[-1].name, 'column\\d+') AND Columns[-1].type = 'VARCHAR'
+                        AND NOT starts_with(Columns[1].name, 'column')
+                    THEN 'the header is the line with ' || Columns[1].name || ', which may be a title' END,
                 CASE WHEN NOT starts_with(DateFormat, '%Y') THEN 'dates are read as ' || DateFormat END,
                 CASE WHEN NOT starts_with(TimestampFormat, '%Y') THEN 'times are read as ' || TimestampFormat END,
                 CASE WHEN len(Columns) = 1 AND regexp_matches(Columns[1].name, '[,;\\t]')

@@ -24,16 +24,25 @@ import org.jspecify.annotations.Nullable;
 public final class Engine implements AutoCloseable {
     public static final long MEMORY_BYTES_DEFAULT = 1L << 30;
 
+    /** Part of the message for a call that fits several overloads of a function. */
+    public static final String UNTYPED_ARGUMENT = "Could not choose a best candidate function";
+
     /** Each thread needs buffers that cannot be spilled. */
     private static final long MEMORY_BYTES_PER_THREAD = 128L << 20;
 
     private static final Pattern MISTAKE =
             Pattern.compile("(Parser|Binder|Catalog) Error|Invalid Input Error: .* must be a STRUCT");
 
+    /** The driver's message for every failure before the first row of a streamed result. */
+    private static final String CAUSE_LOST = "Invalid Input Error: Invalid result set";
+
+    private static final String REPEAT = "CREATE OR REPLACE TEMP TABLE \"the repetition\" AS ";
+
     private final Connection connection;
     private final @Nullable SpillDirectory spill;
     private final AtomicReference<@Nullable Statement> running = new AtomicReference<>();
     private volatile boolean cancelled;
+    private volatile boolean hasFunctionFailed;
     private int functions;
 
     public Engine() {
@@ -76,6 +85,7 @@ public final class Engine implements AutoCloseable {
 
     /** Runs a statement, and passes on each row as it arrives, with its columns as text. */
     public void rows(String sql, Consumer<List<@Nullable String>> action) {
+        hasFunctionFailed = false;
         try (Statement statement = connection.createStatement()) {
             running.set(statement);
             requireNotCancelled();
@@ -86,6 +96,9 @@ public final class Engine implements AutoCloseable {
             }
         } catch (SQLException e) {
             requireNotCancelled();
+            if (CAUSE_LOST.equals(e.getMessage()) && !hasFunctionFailed && !sql.startsWith(REPEAT)) {
+                execute(REPEAT + sql); // is not streamed, so it fails with the cause
+            }
             throw explain(e);
         } finally {
             running.set(null);
@@ -125,6 +138,11 @@ public final class Engine implements AutoCloseable {
         }
     }
 
+    /** Notes that a registered function knows why the running statement fails, which saves repeating it. For any thread. */
+    void functionFailed() {
+        hasFunctionFailed = true;
+    }
+
     /** Makes the running statement and all later ones fail. */
     public void cancel() {
         cancelled = true;
@@ -155,6 +173,11 @@ public final class Engine implements AutoCloseable {
         } else if (message.startsWith("Binder Error: Referenced column")) {
             message = message.lines().findFirst().orElseThrow()
                     + " Write value.NAME for a field of a topic, and single quotes for text.";
+        } else if (message.contains("Error when sniffing file")) {
+            message = message.lines().findFirst().orElseThrow()
+                    + " Its layout is unclear. Use read_csv('FILE', ...) with strict_mode = false for mixed line ends, skip for title rows, or delim.";
+        } else if (message.contains(UNTYPED_ARGUMENT) && message.contains("\"NULL\"")) {
+            message += " An absent or null field has no type: cast it, as in year(value.paid::TIMESTAMPTZ).";
         } else if (message.contains("INSTALL ")) {
             message = message.lines().findFirst().orElseThrow()
                     + " (Millrace loads no extensions of DuckDB, and reads only local files.)";

@@ -30,6 +30,10 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
             throw QueryException.invalid(
                     "Invalid query: " + parsed.path("error_message").asText() + '.' + quotingAdvice(text));
         }
+        if (parsed.path("error").asBoolean() && text.matches("(?is).*\\bpivot\\b.*")) {
+            throw QueryException.invalid(
+                    "The query must be one SELECT statement, and PIVOT needs a list of its columns, as in ON level IN ('WARN', 'ERROR').");
+        }
         if (parsed.path("statements").size() != 1) {
             throw QueryException.invalid(
                     "The query must be exactly one SELECT, DESCRIBE or SUMMARIZE statement. --output writes its result to a file.");

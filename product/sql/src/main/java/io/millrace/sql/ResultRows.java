@@ -65,12 +65,14 @@ public record ResultRows(Engine engine, String relation, List<ResultColumn> colu
                 : text;
     }
 
+    /** Limits the bytes of a row group, because the writer cannot spill it. */
     public void parquet(Path file) {
         List<String> expressions = columns.stream()
                 .map(column -> column.forParquet() + " AS " + SqlText.identifier(column.name()))
                 .toList();
         engine.execute("COPY (" + statement(expressions) + ") TO "
-                + SqlText.literal(file.toAbsolutePath().toString()) + " (FORMAT parquet, USE_TMP_FILE false)");
+                + SqlText.literal(file.toAbsolutePath().toString())
+                + " (FORMAT parquet, USE_TMP_FILE false, ROW_GROUP_SIZE_BYTES '16MB')");
     }
 
     private String statement(List<String> expressions) {

@@ -123,6 +123,7 @@ public final class TopicQuery {
         }
         return (message.startsWith("Binder") && !message.contains("GROUP BY"))
                 || message.startsWith("Conversion")
+                || message.startsWith("Out of Range")
                 || message.contains("must be a STRUCT");
     }
 

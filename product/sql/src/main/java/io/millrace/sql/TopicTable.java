@@ -158,6 +158,7 @@ final class TopicTable {
     }
 
     void failed(Throwable cause) {
+        engine.functionFailed();
         if (!(cause instanceof OutdatedTypesException)) {
             failure.compareAndSet(null, cause);
         }

@@ -71,6 +71,7 @@ class TopicQueryTest {
         fill(5_000);
         topics.values("t", "{'n':0.5,'late':7,'items':[{'sku':'x'}]}");
         expect("SELECT sum(value.n) FROM t", "5000.5");
+        expect("SELECT max(value.n + 9223372036854775807) > 0 FROM t", "true");
         expect("SELECT \"offset\" FROM t WHERE value.late > 5", "5000");
         expect("SELECT \"offset\" FROM t WHERE value.items[1].sku = 'x' LIMIT 1", "5000");
         expect("SELECT max(late) FROM (SELECT value.* FROM t)", "7");
@@ -109,6 +110,33 @@ class TopicQueryTest {
         Files.writeString(file, "name;price;day\na;1,5;01/02/2026\nb;10,5;03/04/2026\n");
         assertThat(String.join("\n", CsvGuesses.warnings(topics.engine, query)))
                 .contains("dates are read as %d/%m/%Y", "column price is compared and sorted as text");
+        Files.writeString(file, "Prices,\nid,name\n1,a\n");
+        assertThat(CsvGuesses.warnings(topics.engine, query))
+                .singleElement()
+                .asString()
+                .contains("Prices, which may be a title");
+        Files.writeString(file, "id,name\r\n1,a\n2,b\r\n");
+        assertThatThrownBy(() -> CsvGuesses.warnings(topics.engine, query))
+                .hasMessageContainingAll("prices.csv", "mixed line ends");
+    }
+
+    @Test
+    void writesWideRowsToParquetInOrderWithinTheMemoryLimit(@TempDir Path directory) {
+        Path file = directory.resolve("wide.parquet");
+        try (var engine = new Engine(128L << 20, directory)) {
+            ResultRows.of(engine, "(SELECT i, repeat(md5(i::VARCHAR), 32) AS text FROM range(130000) t(i))")
+                    .parquet(file);
+        }
+        expect(
+                "SELECT count(*) FROM read_parquet('" + file + "', file_row_number = true) WHERE i = file_row_number",
+                "130000");
+    }
+
+    @Test
+    void pivotNeedsAListOfColumns() {
+        fill(2);
+        expectFailure("PIVOT (SELECT value.n FROM t) ON n", "PIVOT needs a list");
+        expect("PIVOT (SELECT value.n FROM t) ON n IN (1, 2)", "2,0");
     }
 
     @Test

@@ -37,13 +37,13 @@ final class RecordEvaluator {
             @Nullable String key,
             @Nullable String headers,
             @Nullable String value) {
-        static Row of(List<@Nullable String> cells) {
+        static Row of(List<@Nullable String> cells, RecordPlan plan) {
             return new Row(
                     Integer.parseInt(String.valueOf(cells.get(0))),
                     Long.parseLong(String.valueOf(cells.get(1))),
                     cells.get(2),
                     cells.get(3),
-                    cells.get(4));
+                    plan.withoutPlaceholders(cells.get(4)));
         }
     }
 
@@ -53,13 +53,14 @@ final class RecordEvaluator {
     private final TopicQuery query;
     private final Map<String, String> statementsByTypes = new HashMap<>();
     private boolean hasCheckedFields;
+    private boolean hasWarnedOfTombstone;
 
     RecordEvaluator(Evaluation evaluation, Query original) {
         this.evaluation = evaluation;
         this.plan = RecordPlan.of(evaluation.engine(), original);
         this.table = plan.query().tables().getFirst();
         this.query = evaluation.prepare(plan.query());
-        Evaluation.check(() -> evaluate(RecordTypes.UNDECODABLE, List.of()));
+        evaluation.check(() -> evaluate(RecordTypes.UNDECODABLE, List.of()));
     }
 
     void run(List<ConsumerRecord<byte[], byte[]>> records, RowSink output) {
@@ -99,6 +100,17 @@ final class RecordEvaluator {
     private void send(Row row, ConsumerRecord<byte[], byte[]> source, RowSink output) {
         boolean copiesValue = plan.copied().contains(RowEncoding.VALUE)
                 || (source.value() == null && (plan.editsValue() || RowEncoding.hasOnlyNulls(row.value())));
+        if (source.value() == null
+                && !copiesValue
+                && !hasWarnedOfTombstone
+                && plan.copied().contains(RowEncoding.KEY)) {
+            hasWarnedOfTombstone = true;
+            evaluation
+                    .notices()
+                    .once("The tombstone at offset " + source.offset() + " of partition " + source.partition()
+                            + " gets a value, so it does not delete its key in the output. To keep tombstones, select"
+                            + " CASE WHEN valueText IS NOT NULL THEN ... END AS value.");
+        }
         output.send(
                 source.partition(),
                 source.timestamp(),
@@ -179,7 +191,7 @@ final class RecordEvaluator {
         query.runOnce(_ -> RecordSource.of(visible), () -> {
             visible.addAll(records.subList(visible.size(), records.size()));
             String statement = isUndecodable ? statement() : statementsByTypes.computeIfAbsent(types, _ -> statement());
-            evaluation.engine().rows(statement, cells -> rows.add(Row.of(cells)));
+            evaluation.engine().rows(statement, cells -> rows.add(Row.of(cells, plan)));
         });
         query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
         evaluation.notices().skipped(query);

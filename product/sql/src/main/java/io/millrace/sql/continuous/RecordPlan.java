@@ -17,17 +17,21 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A query without windows, rewritten so that each row names its record. A key, a value or headers that are selected unchanged bypass DuckDB,
  * and so keep their bytes.
  *
  * @param copied the parts that bypass DuckDB. Computed parts are columns with {@link #PREFIX}
- * @param impliedFields the fields that {@code value.*} and {@code struct_update} need in order to bind, also for a record that has none
+ * @param impliedFields the fields that {@code value.*}, {@code struct_update} and {@code struct_insert} need in order to bind, also for a record that has none
  * @param editsValue the value of the output is that of the input with changed fields, so a tombstone stays one
  */
 record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFields, boolean editsValue) {
     static final String PREFIX = "millrace:";
+
+    /** A field that turns a tombstone or an empty object into a STRUCT. */
+    private static final String PLACEHOLDER = PREFIX + "none";
 
     private static final Set<String> EDITS = Set.of("struct_update", "struct_insert");
     private static final List<String> PARTS = List.of(RowEncoding.KEY, RowEncoding.VALUE, RowEncoding.HEADERS);
@@ -76,6 +80,12 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
         return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, impliedFields(items), editsValue);
     }
 
+    /** A placeholder in the result of {@code struct_insert} is always followed by an inserted field. */
+    @Nullable
+    String withoutPlaceholders(@Nullable String json) {
+        return json == null || impliedFields.isEmpty() ? json : json.replace('"' + PLACEHOLDER + "\":null,", "");
+    }
+
     /** The star of the topic stands for the parts of a record. */
     private static Stream<ObjectNode> expandStar(ObjectNode item, String table, boolean isOnlyTable) {
         String relation = item.path("relation_name").asText();
@@ -107,7 +117,7 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
             addUpdatedFields(item, paths);
             String part = lower(item.path("relation_name").asText());
             if (isStar(item) && PARTS.contains(part)) {
-                Stream.concat(changedNames(item), Stream.of(PREFIX + "none"))
+                Stream.concat(changedNames(item), Stream.of(PLACEHOLDER))
                         .forEach(name -> paths.add(List.of(part, name)));
             }
         }
@@ -115,20 +125,22 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
     }
 
     private static void addUpdatedFields(JsonNode node, Set<List<String>> paths) {
-        if (node.path("function_name").asText().equals("struct_update")) {
+        String function = node.path("function_name").asText();
+        if (EDITS.contains(function)) {
             List<String> struct = node.at("/arguments/0/expression/column_names")
                     .valueStream()
                     .map(JsonNode::asText)
                     .dropWhile(name -> !name.equals(RowEncoding.VALUE))
                     .toList();
             if (!struct.isEmpty()) {
-                node.path("arguments")
-                        .valueStream()
-                        .skip(1)
-                        .forEach(argument -> paths.add(Stream.concat(
-                                        struct.stream(),
-                                        Stream.of(argument.path("name").asText()))
-                                .toList()));
+                Stream<String> names = function.equals("struct_insert")
+                        ? Stream.of(PLACEHOLDER)
+                        : node.path("arguments")
+                                .valueStream()
+                                .skip(1)
+                                .map(argument -> argument.path("name").asText());
+                names.forEach(name -> paths.add(
+                        Stream.concat(struct.stream(), Stream.of(name)).toList()));
             }
         }
         node.forEach(child -> addUpdatedFields(child, paths));

@@ -22,7 +22,7 @@ final class WindowEvaluator {
         this.evaluation = evaluation;
         this.relation = parsed.relation();
         this.query = evaluation.prepare(parsed);
-        Evaluation.check(
+        evaluation.check(
                 () -> query.runOnce(_ -> RecordSource.of(List.of()), () -> select(0, 0, (_, _, _, _, _) -> {})));
     }
 

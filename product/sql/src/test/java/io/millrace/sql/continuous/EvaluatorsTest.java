@@ -102,6 +102,35 @@ class EvaluatorsTest {
     }
 
     @Test
+    void insertsFieldsIntoEmptyObjectsAndKeepsTombstones() {
+        for (String value : List.of(
+                "struct_insert(value, z := 1)",
+                "CASE WHEN valueText IS NOT NULL THEN struct_insert(value, z := 1) END")) {
+            assertThat(run("SELECT key, " + value + " AS value FROM t", records("{'n':1}", null, "{}")))
+                    .containsExactly("0 k0 {'n':1,'z':1} []", "1 k1 null []", "2 k2 {'z':1} []");
+        }
+        assertThat(told).isEmpty();
+    }
+
+    @Test
+    void warnsOnceOfTombstonesThatGetAValue() {
+        run("SELECT key, value.*, 'shop' AS origin FROM t", records("{'n':1}", null, null));
+        assertThat(told).singleElement().asString().contains("tombstone at offset 1");
+    }
+
+    @Test
+    void warnsAtTheStartOfCallsThatNeedACast() {
+        assertThat(run("SELECT year(value.t::TIMESTAMPTZ) AS y FROM t", records("{}")))
+                .containsExactly("0 null {'y':null} []");
+        evaluator("SELECT year(value.t) FROM t");
+        assertThat(told)
+                .filteredOn(text -> text.contains("can stop this query"))
+                .singleElement()
+                .asString()
+                .contains("::TIMESTAMPTZ");
+    }
+
+    @Test
     void warnsOfMisspelledFields() {
         run("SELECT value.* EXCLUDE (emial) FROM t", records("{'email':'a'}"));
         run("FROM t WHERE value.totl > 1", records("{'total':2}"));
@@ -157,7 +186,7 @@ class EvaluatorsTest {
     void namesTheRecordThatFailsAndCountsSkippedOnes() {
         assertThatThrownBy(() ->
                         run("SELECT value.n::INT FROM t", records("{'n':'1'}", "{'n':'2'}", "{'n':'x'}", "{'n':'3'}")))
-                .hasMessageContaining("offset 2 of partition 0");
+                .hasMessageContainingAll("offset 2 of partition 0", "Could not convert string 'x'");
         assertThat(run("SELECT value.n FROM t WHERE value.n > 0", records("{'n':", "{'n':1}", "text")))
                 .containsExactly("1 null {'n':1} []");
         evaluation.notices().tellAll();

@@ -82,8 +82,7 @@ public final class Network implements AutoCloseable {
         ip("-n", name, "link", "set", "eth0", "up");
         ip("-n", name, "link", "set", "lo", "up");
         // 'ip netns exec' would copy all mounts, so that other tests could not unmount their volumes.
-        // 'nice' leaves the CPU to tests that run at the same time as a long campaign.
-        hosts.add(new Host(address(i), List.of("nice", "-n", "5", "nsenter", "--net=/run/netns/" + name)));
+        hosts.add(new Host(address(i), List.of("nsenter", "--net=/run/netns/" + name)));
     }
 
     public List<Host> hosts() {

@@ -169,7 +169,7 @@ public record GroupChecks(Diagnosis diagnosis, GroupFacts group) {
             diagnosis.add(
                     Level.ERROR,
                     "No member has acknowledged offset " + next + " of " + partition + ", which ends at " + end + '.',
-                    "A member is slow or keeps releasing the record. 'millrace group describe' counts the locked records.",
+                    "A member is slow, has stopped asking for records, or keeps releasing this one. 'millrace group describe' counts the locked records.",
                     place);
         } else {
             diagnosis.add(Level.ERROR, standstill, "It fails on a record, is slow, or commits rarely.", place);

@@ -35,6 +35,8 @@ public final class CoordinatorThreads implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("coordinator-", 0).factory());
         this.workers.allowCoreThreadTimeOut(true);
         timer.setRemoveOnCancelPolicy(true);
+        // Closing drops the waiting timers. Work on other threads may still set further ones.
+        timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
     /** The environment of a coordinator with this log, these threads and the system's clocks. */
@@ -46,7 +48,7 @@ public final class CoordinatorThreads implements AutoCloseable {
         return new Timestamps(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
-    private WakeTimer.Wake schedule(long delayMs, Runnable task) {
+    WakeTimer.Wake schedule(long delayMs, Runnable task) {
         ScheduledFuture<?> future = timer.schedule(task, delayMs, TimeUnit.MILLISECONDS);
         return () -> future.cancel(false);
     }

@@ -20,7 +20,7 @@ import picocli.CommandLine.Mixin;
         subcommands = {BenchProduceCommand.class, BenchConsumeCommand.class, BenchLatencyCommand.class},
         footer = """
             Each measurement creates a topic for itself, and deletes it at the end, also
-            after Ctrl-C. The commands can use an existing one, with --topic.
+            after Ctrl-C. With --topic, the commands use an existing one.
 
             Examples:
               millrace bench

@@ -25,7 +25,7 @@ public final class Engine implements AutoCloseable {
     public static final long MEMORY_BYTES_DEFAULT = 1L << 30;
 
     /** Part of the message for a call that fits several overloads of a function. */
-    public static final String UNTYPED_ARGUMENT = "Could not choose a best candidate function";
+    static final String UNTYPED_ARGUMENT = "Could not choose a best candidate function";
 
     /** Each thread needs buffers that cannot be spilled. */
     private static final long MEMORY_BYTES_PER_THREAD = 128L << 20;

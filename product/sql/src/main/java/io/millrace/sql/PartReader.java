@@ -49,6 +49,7 @@ final class PartReader {
     private final RecordDecoding decoding;
     private final Decoding chosen;
     private final Shape shape;
+    private int widenings;
 
     PartReader(RecordPart part, RecordDecoding decoding, TableUse use) {
         this.topic = use.topic();
@@ -63,6 +64,11 @@ final class PartReader {
 
     RecordPart part() {
         return part;
+    }
+
+    /** Counts the values that did not fit the type so far. Only for a reader that one thread uses. */
+    int widenings() {
+        return widenings;
     }
 
     synchronized String type(String unknown) {
@@ -181,6 +187,7 @@ final class PartReader {
             }
         }
         synchronized (this) {
+            widenings++;
             try (JsonParser parser = JSON.getFactory().createParser(json)) {
                 return Objects.requireNonNull(new FieldCopy(parser, place(record)).copy(shape, declared));
             }

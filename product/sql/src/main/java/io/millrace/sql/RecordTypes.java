@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import com.google.common.collect.Lists;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Finds the types that a topic would have if a record were its only one. It remembers layouts, so use one for a limited number of records. */
 public final class RecordTypes {
@@ -19,9 +21,18 @@ public final class RecordTypes {
     /** The type of a number with more characters depends on its digits. */
     private static final int SHORT_NUMBER_MAX = 15;
 
+    /** The records that one thread takes at a time. */
+    private static final int SHARE_RECORDS = 4_096;
+
+    /** A row is kept if it has at most this many more characters than twice its record's bytes. JSON can be many times as large as Avro. */
+    private static final int ROW_ALLOWANCE = 200;
+
+    /** @param row null if the query has to decode the record itself, in order to report an error or a warning */
+    private record Typed(String types, @Nullable TopicRow row) {}
+
     private final TableUse use;
     private final RecordDecoding decoding;
-    private final Map<String, String> byLayout = new HashMap<>();
+    private final Map<String, Typed> byLayout = new HashMap<>();
     private final StringBuilder layout = new StringBuilder();
     private List<PartReader> readers;
 
@@ -38,24 +49,95 @@ public final class RecordTypes {
                 .toList();
     }
 
-    /** @throws UncheckedIOException if the schema registry fails */
-    public String of(ConsumerRecord<byte[], byte[]> entry) {
-        layout.setLength(0);
+    /**
+     * Groups records by their types, on all cores. Each group keeps the order of its records, and most become {@link DecodedRecord}s.
+     *
+     * @throws UncheckedIOException if the schema registry fails
+     */
+    public static Map<String, List<ConsumerRecord<byte[], byte[]>>> group(
+            TableUse use, RecordDecoding decoding, List<ConsumerRecord<byte[], byte[]>> records) {
+        Map<String, List<ConsumerRecord<byte[], byte[]>>> groups = new HashMap<>();
+        Lists.partition(records, SHARE_RECORDS).parallelStream()
+                .map(share -> new RecordTypes(use, decoding).group(share))
+                .forEachOrdered(share -> share.forEach((types, alike) ->
+                        groups.computeIfAbsent(types, _ -> new ArrayList<>()).addAll(alike)));
+        return groups;
+    }
+
+    private Map<String, List<ConsumerRecord<byte[], byte[]>>> group(List<ConsumerRecord<byte[], byte[]>> records) {
+        Map<String, List<ConsumerRecord<byte[], byte[]>>> groups = new HashMap<>();
+        for (ConsumerRecord<byte[], byte[]> entry : records) {
+            Typed typed = of(entry);
+            TopicRow row = typed.row();
+            groups.computeIfAbsent(typed.types(), _ -> new ArrayList<>())
+                    .add(row != null && isSmall(row) ? new DecodedRecord(entry, row) : entry);
+        }
+        return groups;
+    }
+
+    private static boolean isSmall(TopicRow row) {
+        long bytes = (long) row.record().serializedKeySize() + row.record().serializedValueSize();
+        return String.valueOf(row.key()).length() + String.valueOf(row.value()).length() <= 2 * bytes + ROW_ALLOWANCE;
+    }
+
+    private Typed of(ConsumerRecord<byte[], byte[]> entry) {
+        if (hasSchema(entry)) {
+            return infer(entry); // a schema declares types that the layout does not show
+        }
+        int widenings = widenings();
+        TopicRow row;
         try {
-            for (PartReader reader : readers) {
-                byte[] bytes = reader.part() == RecordPart.KEY ? entry.key() : entry.value();
-                if ((bytes != null && bytes.length > 0 && bytes[0] == 0)
-                        || reader.part().idHeader(entry.headers()) != null) {
-                    return infer(entry); // a schema declares types that the layout does not show
-                }
-                appendLayout(String.valueOf(reader.read(entry)));
-            }
+            row = read(readers, entry);
         } catch (SchemaMismatchException | QueryException possiblyOfEarlierRecords) {
             readers = newReaders();
             byLayout.clear();
             return infer(entry);
         }
-        return byLayout.computeIfAbsent(layout.toString(), _ -> infer(entry));
+        if (widenings() != widenings) {
+            return infer(entry); // the layout does not show every cause of a warning
+        }
+        layout.setLength(0);
+        appendLayout(row.key());
+        appendLayout(row.value());
+        Typed first = byLayout.computeIfAbsent(layout.toString(), _ -> {
+            Typed alone = infer(entry);
+            // The rows differ if a name of an earlier record has turned ID into ID_1.
+            return row.equals(alone.row()) ? alone : new Typed(alone.types(), null);
+        });
+        return first.row() == null ? first : new Typed(first.types(), row);
+    }
+
+    private boolean hasSchema(ConsumerRecord<byte[], byte[]> entry) {
+        for (PartReader reader : readers) {
+            byte[] bytes = reader.part() == RecordPart.KEY ? entry.key() : entry.value();
+            if ((bytes != null && bytes.length > 0 && bytes[0] == 0)
+                    || reader.part().idHeader(entry.headers()) != null) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private int widenings() {
+        int sum = 0;
+        for (PartReader reader : readers) {
+            sum += reader.widenings();
+        }
+        return sum;
+    }
+
+    private static TopicRow read(List<PartReader> readers, ConsumerRecord<byte[], byte[]> entry)
+            throws SchemaMismatchException {
+        String key = null;
+        String value = null;
+        for (PartReader reader : readers) {
+            if (reader.part() == RecordPart.KEY) {
+                key = reader.read(entry);
+            } else {
+                value = reader.read(entry);
+            }
+        }
+        return new TopicRow(entry, key, value, false);
     }
 
     /** Returns a warning for each used field that none of these records has. */
@@ -84,23 +166,26 @@ public final class RecordTypes {
         }
     }
 
-    private String infer(ConsumerRecord<byte[], byte[]> entry) {
-        StringBuilder types = new StringBuilder();
+    private Typed infer(ConsumerRecord<byte[], byte[]> entry) {
+        List<PartReader> fresh = newReaders();
         try {
-            for (PartReader reader : newReaders()) {
-                reader.read(entry);
+            TopicRow row = read(fresh, entry);
+            StringBuilder types = new StringBuilder();
+            List<String> warnings = new ArrayList<>();
+            for (PartReader reader : fresh) {
                 types.append(reader.type("NULL")).append(';');
+                reader.warnings(WarningKind.UNEXPECTED_TYPE, warnings::add);
             }
+            return new Typed(types.toString(), warnings.isEmpty() ? row : null);
         } catch (SchemaMismatchException reportedByTheQuery) {
-            return UNDECODABLE;
+            return new Typed(UNDECODABLE, null);
         }
-        return types.toString();
     }
 
     /** Appends compact JSON without the content of its strings and the digits of its short numbers. */
-    private void appendLayout(String json) {
+    private void appendLayout(@Nullable String json) {
         int next = 0;
-        while (next < json.length()) {
+        while (json != null && next < json.length()) {
             int start = next++;
             char first = json.charAt(start);
             if (first == '"') {

@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /** Runs a query on the records of its topics, any number of times. It owns the views of these topics in its engine. For one thread, except for the progress. */
 public final class TopicQuery {
@@ -27,10 +28,13 @@ public final class TopicQuery {
 
     private final Query query;
     private final List<TopicTable> tables;
+    private final AbsentFields absentFields;
+    private List<String> addedFields = List.of();
 
     /** @param skipsUndecodable otherwise such a record fails the query */
     public TopicQuery(Engine engine, Query query, RecordDecoding decoding, boolean skipsUndecodable) {
         this.query = query;
+        this.absentFields = new AbsentFields(engine, query);
         int threads = Collections.disjoint(ORDERED, query.tree().findValuesAsText("function_name")) ? THREADS_MAX : 1;
         tables = query.tables().stream()
                 .map(use -> new TopicTable(engine, use, decoding, skipsUndecodable, threads))
@@ -90,10 +94,28 @@ public final class TopicQuery {
     private void attempt(Runnable work) {
         try {
             tables.forEach(TopicTable::bind);
-            work.run();
+            runWithAbsentFields(work);
             tables.forEach(TopicTable::rethrowFailure);
         } finally {
             tables.forEach(TopicTable::closeScans);
+        }
+    }
+
+    /** A statement that DuckDB cannot bind has had no effects. */
+    private void runWithAbsentFields(Runnable work) {
+        addedFields = List.of();
+        try {
+            work.run();
+        } catch (QueryException e) {
+            if (e.kind() != QueryException.Kind.INVALID
+                    || tables.isEmpty()
+                    || isOutdated()
+                    || !tables.stream().allMatch(TopicTable::isComplete)) {
+                throw e;
+            }
+            String views = tables.stream().map(TopicTable::viewText).collect(Collectors.joining(";"));
+            addedFields = absentFields.declare(views, e).orElseThrow(() -> e).added();
+            work.run();
         }
     }
 
@@ -137,6 +159,10 @@ public final class TopicQuery {
         Set<String> warnings = new LinkedHashSet<>();
         for (WarningKind kind : kinds) {
             tables.forEach(table -> table.warnings(kind, warnings::add));
+            if (kind == WarningKind.UNEXPECTED_TYPE) {
+                addedFields.forEach(name -> warnings.add("The nested field '" + name
+                        + "' is NULL in the records that lack it. If all should have it, check its spelling."));
+            }
         }
         return List.copyOf(warnings);
     }

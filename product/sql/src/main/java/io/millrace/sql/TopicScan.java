@@ -70,6 +70,9 @@ final class TopicScan implements AutoCloseable {
     }
 
     private TopicRow decode(ConsumerRecord<byte[], byte[]> record) {
+        if (record instanceof DecodedRecord decoded) {
+            return decoded.row();
+        }
         String key = null;
         String value = null;
         for (PartReader reader : readers) {

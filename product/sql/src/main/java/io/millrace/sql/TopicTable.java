@@ -107,7 +107,7 @@ final class TopicTable {
         return !viewText().equals(view);
     }
 
-    private String viewText() {
+    String viewText() {
         // The type NULL fits every expression, but DuckDB reads no records for a condition on it.
         String unknown = complete ? "\"NULL\"" : "VARCHAR";
         List<String> columns = new ArrayList<>();

@@ -19,16 +19,13 @@ public record Evaluation(
         return new TopicQuery(engine, query, decoding, skipsUndecodable);
     }
 
-    /** Runs the query without records, and reports the mistakes that no record can change. Warns of a call that fails only if its field is absent. */
+    /** Runs the query without records, and reports the mistakes that no record can change. */
     void check(Runnable withoutRecords) {
         try {
             withoutRecords.run();
         } catch (QueryException e) {
             if (!MISTAKE_OF_TYPES.matcher(String.valueOf(e.getMessage())).lookingAt()) {
                 throw e;
-            }
-            if (String.valueOf(e.getMessage()).contains(Engine.UNTYPED_ARGUMENT)) {
-                notices.once("A tombstone or an absent field can stop this query. " + e.getMessage());
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.sql.continuous;
 
 import io.millrace.formats.registry.RecordPart;
+import io.millrace.sql.DecodedRecord;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
@@ -64,10 +65,8 @@ final class RecordEvaluator {
     }
 
     void run(List<ConsumerRecord<byte[], byte[]>> records, RowSink output) {
-        RecordTypes types = new RecordTypes(table, evaluation.decoding());
         List<Row> rows = new ArrayList<>();
-        records.stream()
-                .collect(Collectors.groupingBy(types::of))
+        RecordTypes.group(table, evaluation.decoding(), records)
                 .forEach((type, alike) -> rows.addAll(evaluateOrBlame(type, alike)));
         checkFieldsOnce(records);
         rows.sort(LOG_ORDER);
@@ -172,7 +171,8 @@ final class RecordEvaluator {
             }
             table.paths().addAll(missing);
             try {
-                return evaluate(types, records);
+                return evaluate(
+                        types, records.stream().map(DecodedRecord::original).toList());
             } finally {
                 missing.forEach(table.paths()::remove);
             }
@@ -186,7 +186,8 @@ final class RecordEvaluator {
         List<Row> rows = new ArrayList<>();
         boolean isUndecodable = types.equals(RecordTypes.UNDECODABLE);
         // The first record has the types of all, so the others are added after the inference.
-        List<ConsumerRecord<byte[], byte[]>> visible = new ArrayList<>(isUndecodable ? records : records.subList(0, 1));
+        List<ConsumerRecord<byte[], byte[]>> visible =
+                new ArrayList<>(isUndecodable ? records : List.of(DecodedRecord.original(records.getFirst())));
         query.forgetTypes();
         query.runOnce(_ -> RecordSource.of(visible), () -> {
             visible.addAll(records.subList(visible.size(), records.size()));

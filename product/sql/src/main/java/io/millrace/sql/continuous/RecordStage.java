@@ -22,7 +22,10 @@ final class RecordStage implements Stage {
     /** Grows only while the query is quick. A batch that outlasts the poll interval could never be committed. */
     private long batchBytes = FIRST_BATCH_BYTES;
 
-    private long writtenNanos = System.nanoTime();
+    /** The time of the first poll after a commit. If the commit counted too, slow ones would leave one poll for each transaction. */
+    private long collectingSinceNanos;
+
+    private boolean isCollecting;
 
     RecordStage(RecordEvaluator evaluator) {
         this.evaluator = evaluator;
@@ -30,6 +33,10 @@ final class RecordStage implements Stage {
 
     @Override
     public void add(ConsumerRecords<byte[], byte[]> records) {
+        if (!isCollecting) {
+            isCollecting = true;
+            collectingSinceNanos = System.nanoTime();
+        }
         for (ConsumerRecord<byte[], byte[]> entry : records) {
             collected.add(entry);
             heapBytes += Stage.heapBytes(entry);
@@ -40,7 +47,8 @@ final class RecordStage implements Stage {
 
     @Override
     public boolean isDue() {
-        return !reached.isEmpty() && (heapBytes >= batchBytes || System.nanoTime() - writtenNanos >= COLLECT_NANOS);
+        return !reached.isEmpty()
+                && (heapBytes >= batchBytes || System.nanoTime() - collectingSinceNanos >= COLLECT_NANOS);
     }
 
     @Override
@@ -54,7 +62,7 @@ final class RecordStage implements Stage {
         collected.clear();
         reached.clear();
         heapBytes = 0;
-        writtenNanos = System.nanoTime();
+        isCollecting = false;
         return checkpoints;
     }
 }

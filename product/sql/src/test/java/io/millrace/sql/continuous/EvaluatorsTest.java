@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
@@ -119,15 +120,56 @@ class EvaluatorsTest {
     }
 
     @Test
-    void warnsAtTheStartOfCallsThatNeedACast() {
-        assertThat(run("SELECT year(value.t::TIMESTAMPTZ) AS y FROM t", records("{}")))
-                .containsExactly("0 null {'y':null} []");
-        evaluator("SELECT year(value.t) FROM t");
-        assertThat(told)
-                .filteredOn(text -> text.contains("can stop this query"))
-                .singleElement()
-                .asString()
-                .contains("::TIMESTAMPTZ");
+    void functionsOfAbsentFieldsAreNull() {
+        for (String call : List.of(
+                "upper(value.s) || year(value.a) || year(value.b) || round(value.n)",
+                "value.a + INTERVAL 1 DAY > time",
+                "value.a - value.b > INTERVAL 1 DAY",
+                "date_diff('day', value.a, value['NULL'])")) {
+            assertThat(run("SELECT " + call + " AS r FROM t", records("{}", "{'a':null}", null)))
+                    .as(call)
+                    .containsExactly("0 null {'r':null} []", "1 null {'r':null} []", "2 null null []");
+        }
+        assertThatThrownBy(() -> evaluator("SELECT year(value.a), vlaue FROM t"))
+                .hasMessageContaining("vlaue");
+        assertThatThrownBy(() -> run("SELECT year(value.a), upper(value.s) FROM t", records("{'a':true}")))
+                .hasMessageContaining("year(BOOLEAN)");
+
+        sent.clear();
+        new WindowEvaluator(evaluation, Query.parse(engine, "SELECT year(max(value.a)) AS y, count(*) AS n FROM t"))
+                .run(RecordSource.of(records("{}", "{}")), 0, 1_000, this::send);
+        assertThat(sent).singleElement().asString().contains("'y':null,'n':2");
+    }
+
+    @Test
+    void listsAndFieldsOfTheirElementsMayBeAbsent() {
+        assertThat(run(
+                        "SELECT i.sku FROM t, unnest(value.items) u(i)",
+                        records("{}", "{'items':[{'n':1}]}", "{'items':[{'sku':2}]}", null)))
+                .containsExactly("1 null {'sku':null} []", "2 null {'sku':2} []");
+        assertThat(told).singleElement().asString().contains("'sku' is NULL");
+        assertThat(run(
+                        "SELECT value.a, [x.p * x.n FOR x IN value.b] AS b FROM t",
+                        records("{'a':[{'n':1}],'b':[{'n':1}]}")))
+                .containsExactly("0 null {'a':[{'n':1}],'b':[null]} []");
+    }
+
+    @Test
+    void warnsOfTypesInAnyRecordOfTheBatch() {
+        run("SELECT value.a.b FROM t", records("{'a':null}", "{'a':null}", "{'a':1}"));
+        run("SELECT value.l FROM t", records("{'l':['a']}", "{'l':[1]}", "{'l':['a',1]}"));
+        assertThat(String.join(" ", told))
+                .contains("value.a is not an object", "value.l[] is compared and sorted as text");
+    }
+
+    @Test
+    void keepsTheOrderOfBatchThatSeveralThreadsDecode() {
+        List<String> values = IntStream.range(0, 10_000)
+                .mapToObj(n -> "{'" + (n % 3 == 0 ? "id" : "ID") + "':" + n + '}')
+                .toList();
+        assertThat(run("SELECT value.* FROM t", records(values.toArray(String[]::new))))
+                .map(row -> row.split(" ", -1)[2])
+                .isEqualTo(values);
     }
 
     @Test

@@ -14,10 +14,13 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannelRecvByteBufAllocator;
+import io.netty.channel.group.ChannelGroup;
+import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import io.netty.util.concurrent.GlobalEventExecutor;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executor;
@@ -41,6 +44,9 @@ public final class HttpPort implements AutoCloseable {
     private final int eventLoops;
     private final InetSocketAddress address;
     private final ExecutorService threads;
+
+    /** An event loop that is told to stop while it runs a task leaves its channels open. */
+    private final ChannelGroup channels = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     /** Guarded by this object. */
     private @Nullable EventLoopGroup eventLoop;
@@ -103,6 +109,7 @@ public final class HttpPort implements AutoCloseable {
                     @Override
                     protected void initChannel(SocketChannel channel) {
                         new HttpConnection(HttpPort.this, channel, tls, handler).install();
+                        channels.add(channel);
                     }
                 })
                 .bind(address)
@@ -111,6 +118,7 @@ public final class HttpPort implements AutoCloseable {
             close();
             throw bound.cause() instanceof IOException e ? e : new IOException(bound.cause());
         }
+        channels.add(bound.channel());
         bound.channel().pipeline().addLast(new ChannelInboundHandlerAdapter() {
             @Override
             public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
@@ -148,7 +156,9 @@ public final class HttpPort implements AutoCloseable {
     @Override
     public synchronized void close() {
         if (eventLoop != null) {
+            var _ = channels.close();
             var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
+            eventLoop = null;
         }
         threads.shutdown();
     }

@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.security.tls.ClusterIssuedCertificate;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.system.BlockingPool;
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -23,6 +24,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
@@ -105,6 +107,25 @@ class HttpPortTest {
         for (AutoCloseable resource : opened) {
             resource.close();
         }
+    }
+
+    @Test
+    void closesItsSocketsWhileTheEventLoopIsBusy() throws Exception {
+        RawHttpClient client = open(PATIENT).get("/later");
+        EventLoop loop = (EventLoop) calls.take().eventLoop();
+        var busy = new CompletableFuture<Void>();
+        loop.execute(() -> {
+            busy.complete(null);
+            while (!loop.isShuttingDown()) {
+                LockSupport.parkNanos(100_000);
+            }
+        });
+        busy.join();
+
+        opened.getFirst().close();
+
+        assertThatThrownBy(this::connect).isInstanceOf(IOException.class);
+        assertThat(client.rest()).isEmpty();
     }
 
     @Test

@@ -84,6 +84,7 @@ public final class NetworkServer implements AutoCloseable {
 
     private volatile @Nullable RequestService service;
     private volatile boolean refusingClients;
+    private volatile boolean closed;
 
     /**
      * @param brokers receives the connections of other brokers
@@ -247,6 +248,9 @@ public final class NetworkServer implements AutoCloseable {
         if (listener.sasl() != null) {
             listener.sasl().accepted(channel, address);
         }
+        if (closed) {
+            var _ = channel.close();
+        }
     }
 
     /**
@@ -395,6 +399,7 @@ public final class NetworkServer implements AutoCloseable {
         for (Channel channel : connections.keySet()) {
             channel.closeFuture().awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
+        closed = true;
         forEachConnection(Connection::close);
         eventLoops.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }

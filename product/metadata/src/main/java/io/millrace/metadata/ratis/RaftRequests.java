@@ -157,7 +157,8 @@ final class RaftRequests {
         return reply;
     }
 
-    private MessageLite installSnapshot(InstallSnapshotRequestProto request) throws IOException {
+    /** The leader repeats a slow request, and Ratis writes the configuration of a snapshot without a lock. */
+    private synchronized MessageLite installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         witness.mayTruncate(request.getLeaderTerm(), machine.applied().index() + 1);
         return listeners.checksVotes(division)
                 ? listeners.installSnapshot(division, request)

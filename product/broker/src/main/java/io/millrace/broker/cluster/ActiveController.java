@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
 final class ActiveController {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveController.class);
 
+    private final int brokerId;
     private final QuorumMembership membership;
     private final ControllerTasks tasks;
     private final QuorumVoters voters;
@@ -35,7 +36,8 @@ final class ActiveController {
     /** Members that have been admitted but have not registered, with the time at which this broker learned of them. */
     private volatile Map<ClusterMember, Long> unregisteredSince = Map.of();
 
-    ActiveController(QuorumMembership membership, ControllerTasks tasks) {
+    ActiveController(int brokerId, QuorumMembership membership, ControllerTasks tasks) {
+        this.brokerId = brokerId;
         this.membership = membership;
         this.tasks = tasks;
         this.voters = new QuorumVoters(membership);
@@ -56,6 +58,13 @@ final class ActiveController {
         }
         if (currentTerm.isPresent()) {
             tasks.setRefusedSince(unreachableSince(image));
+        } else {
+            membership
+                    .leader()
+                    .map(RatisSettings::brokerId)
+                    .filter(id -> id != brokerId)
+                    .map(image.brokers()::get)
+                    .ifPresent(tasks::setFormerController);
         }
         tasks.tick();
         updateUnregistered(image, nowNanos);

@@ -56,7 +56,7 @@ final class ClusterTasks implements AutoCloseable {
         this.metadata = metadata;
         this.quorum = quorum;
         ControllerTasks tasks = new ControllerTasks(metadata, settings.controller(), System::nanoTime);
-        controller = new ActiveController(quorum.membership(), tasks);
+        controller = new ActiveController(brokerId, quorum.membership(), tasks);
         quorum.setControllerRequestHandler(
                 request -> ControllerRequestCodec.handle(tasks, controller::quorum, request));
         balancing = new BalanceTask(metadata, tasks, background);

@@ -37,6 +37,9 @@ final class BalanceQueue {
 
     private final Queue<Move> waiting = new ArrayDeque<>();
 
+    /** Doubles with each batch. A broker that has just started compiles the code of a leader while it has few clients. */
+    private int leaderChanges = 1;
+
     BalanceQueue(List<Move> moves) {
         moves.stream()
                 .sorted(Comparator.<Move, Boolean>comparing(move -> move.goal() != Goal.DISK)
@@ -73,9 +76,12 @@ final class BalanceQueue {
                 batch.add(current.get());
                 reasons.add(move.reason());
             }
-        } while (batch.size() < MAX_LEADER_CHANGES && isAlike(first) && admits.test(waiting.element()));
+        } while ((copies(first) || batch.size() < leaderChanges) && isAlike(first) && admits.test(waiting.element()));
         if (batch.isEmpty()) {
             return Optional.empty();
+        }
+        if (!copies(first)) {
+            leaderChanges = Math.min(2 * leaderChanges, MAX_LEADER_CHANGES);
         }
         String others = reasons.size() == 1 ? "" : ", and more like it";
         String action = copies(first) ? "moving replicas, because of " : "moving leaders, because of ";

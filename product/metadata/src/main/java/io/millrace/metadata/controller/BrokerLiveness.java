@@ -37,6 +37,7 @@ public final class BrokerLiveness {
 
     private Map<Integer, Long> refusedSince = Map.of();
     private long lastCheck;
+    private long formerControllerEpoch = -1;
 
     /** @param sessionNanos a broker without a heartbeat for this long is fenced */
     public BrokerLiveness(long sessionNanos) {
@@ -87,6 +88,11 @@ public final class BrokerLiveness {
      */
     public void setRefusedSince(Map<Integer, Long> since) {
         refusedSince = Map.copyOf(since);
+    }
+
+    /** Names the controller before this one. All brokers used its address, so a refused connection does not mean that the address is wrong. */
+    public void setFormerController(BrokerRegistration broker) {
+        formerControllerEpoch = broker.epoch();
     }
 
     /** Starts a full session for each broker, when this broker has become the controller. */
@@ -213,7 +219,8 @@ public final class BrokerLiveness {
         boolean hadHeartbeat = session.version() > 0;
         return hadHeartbeat
                 ? since - session.lastHeartbeat() > 0
-                : now - session.lastHeartbeat() >= sessionNanos / FIRST_HEARTBEAT_PART;
+                : session.epoch() == formerControllerEpoch
+                        || now - session.lastHeartbeat() >= sessionNanos / FIRST_HEARTBEAT_PART;
     }
 
     /**

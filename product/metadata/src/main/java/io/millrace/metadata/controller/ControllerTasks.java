@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.MetadataCommand;
@@ -30,8 +31,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ControllerTasks {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerTasks.class);
-    /** Partitions per election, because clients notice each change of a leader. */
-    private static final int MAX_ELECTIONS = 1_000;
+    /** Elections double in size up to this, because clients notice each change of a leader, and a broker that has just started is slow. */
+    private static final int MAX_ELECTION_SIZE = 512;
+
+    /** They follow each other at this part of the interval. */
+    private static final int STEPS_PER_INTERVAL = 300;
 
     private final MetadataLog log;
     private final Settings settings;
@@ -48,6 +52,7 @@ public final class ControllerTasks {
     private boolean isElectionPending;
     private boolean isReassignmentPending;
     private long nextElection;
+    private int electionSize = 1;
 
     /**
      * @param sessionNanos broker.session.timeout.ms
@@ -123,6 +128,11 @@ public final class ControllerTasks {
         } finally {
             lock.unlock();
         }
+    }
+
+    /** See {@link BrokerLiveness#setFormerController}. */
+    public void setFormerController(BrokerRegistration broker) {
+        withLock(() -> liveness.setFormerController(broker));
     }
 
     /** See {@link BrokerLiveness#mayRegister}. NOT_CONTROLLER if another broker has to decide. */
@@ -223,10 +233,20 @@ public final class ControllerTasks {
     }
 
     private void electPreferredLeaders() {
-        CompletableFuture<?> done = PreferredLeaderElection.plan(log.image(), MAX_ELECTIONS)
-                .<CompletableFuture<?>>map(election -> log.submit(election, term))
-                .orElseGet(() -> CompletableFuture.completedFuture(null));
-        var _ = done.whenComplete((applied, failure) -> withLock(() -> isElectionPending = false));
+        CompletableFuture<Boolean> elected = PreferredLeaderElection.plan(log.image(), electionSize)
+                .map(election -> log.submit(election, term).handle((_, failure) -> failure == null))
+                .orElseGet(() -> CompletableFuture.completedFuture(false));
+        var _ = elected.thenAccept(any -> withLock(() -> electionEnded(any)));
+    }
+
+    private void electionEnded(boolean hasElected) {
+        isElectionPending = false;
+        if (hasElected && electionSize < MAX_ELECTION_SIZE) {
+            electionSize *= 2;
+            nextElection = nanoTime.getAsLong() + settings.electionNanos() / STEPS_PER_INTERVAL;
+        } else {
+            electionSize = 1;
+        }
     }
 
     private List<MetadataCommand> nextRepairs() {

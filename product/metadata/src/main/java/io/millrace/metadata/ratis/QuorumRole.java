@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.election.EarlyElection;
 import io.millrace.metadata.ratis.election.ElectionTimeouts;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
@@ -46,6 +47,7 @@ final class QuorumRole implements Closeable {
     private final Path observerDirectory;
     private final MetadataObserver observer;
     private final ElectionTimeouts timeouts;
+    private final EarlyElection earlyElection;
     private final Executor changes = new BlockingPool("metadata-role", 1);
     private final AtomicBoolean changing = new AtomicBoolean();
 
@@ -57,6 +59,9 @@ final class QuorumRole implements Closeable {
     private volatile PeerPosition stoppedRaftPosition = PeerPosition.NONE;
     /** Whether the broker would start without Ratis. */
     private volatile boolean isOutsideGroup = true;
+
+    /** The last term whose leader this broker has tried to replace early. */
+    private volatile long earlyElectionTerm = -1;
 
     private volatile boolean closed;
     private volatile boolean isShuttingDown;
@@ -77,6 +82,7 @@ final class QuorumRole implements Closeable {
         this.listener = listener;
         this.flusher = flusher;
         timeouts = new ElectionTimeouts(settings.timing().electionMin());
+        earlyElection = new EarlyElection(settings.self(), network::hasStopped, network::isConnected);
         group = RatisProperties.group(
                 settings.metaDirectory(), settings.identity().clusterId());
         observerDirectory = RatisProperties.observer(settings.metaDirectory());
@@ -234,8 +240,12 @@ final class QuorumRole implements Closeable {
 
     /** Starts a change that is due, on another thread. */
     void tick() {
-        boolean isDue =
-                hasRaftEnded() || mustObserve() || mustStopObserving() || mustLeaveGroup() || mustChangeTimeouts();
+        boolean isDue = hasRaftEnded()
+                || mustObserve()
+                || mustStopObserving()
+                || mustLeaveGroup()
+                || mustChangeTimeouts()
+                || electsEarly(view());
         if (isDue && !closed && changing.compareAndSet(false, true)) {
             changes.execute(() -> {
                 try {
@@ -271,7 +281,21 @@ final class QuorumRole implements Closeable {
             }
         } else if (mustChangeTimeouts()) {
             changeTimeouts();
+        } else {
+            QuorumView view = view();
+            if (electsEarly(view)) {
+                earlyElectionTerm = view.term();
+                raft().ifPresent(node -> node.startElection(view.leader().orElseThrow()));
+            }
         }
+    }
+
+    private boolean electsEarly(QuorumView view) {
+        return !isShuttingDown
+                && view.term() != earlyElectionTerm
+                && applied.get().hasObservers()
+                && raft().filter(RaftNode::isVoter).isPresent()
+                && earlyElection.isDue(view);
     }
 
     private boolean mustChangeTimeouts() {

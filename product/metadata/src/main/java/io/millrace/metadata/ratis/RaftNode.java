@@ -34,6 +34,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -43,9 +45,11 @@ import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.LifeCycle;
+import org.apache.ratis.util.ProtoUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -336,6 +340,29 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
                 && division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
                         .allMatch(voter -> voter.getId().equals(self)
                                 || appenders.sendsTo(voter.getId().toString()));
+    }
+
+    /** Starts an election as if the leader had asked for it. Ratis ignores that if it has another leader by now. Waits for the disk. */
+    void startElection(String stoppedLeader) {
+        @Nullable TermIndex last = division.getRaftLog().getLastEntryTermIndex();
+        if (last == null || !division.getInfo().isFollower()) {
+            return;
+        }
+        LOG.info(
+                "Starting an election, because the controller, broker {}, has stopped",
+                RatisSettings.brokerId(stoppedLeader));
+        try {
+            var _ = server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                    .setServerRequest(RaftRpcRequestProto.newBuilder()
+                            .setRequestorId(RaftPeerId.valueOf(stoppedLeader).toByteString())
+                            .setReplyId(self.toByteString())
+                            .setRaftGroupId(ProtoUtils.toRaftGroupIdProtoBuilder(
+                                    division.getGroup().getGroupId())))
+                    .setLeaderLastEntry(last.toProto())
+                    .build());
+        } catch (IOException e) {
+            LOG.info("Cannot start the election before its timeout: {}", e.toString());
+        }
     }
 
     /** If it fails, a later {@link #tick} tries again. */

@@ -39,7 +39,7 @@ public record RatisSettings(
         return new RatisSettings(metaDirectory, identity, peers, advertised, other, limits);
     }
 
-    static int brokerId(String peerId) {
+    public static int brokerId(String peerId) {
         return Integer.parseInt(peerId.substring(0, peerId.indexOf('.')));
     }
 

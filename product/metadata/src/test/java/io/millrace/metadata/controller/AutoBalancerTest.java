@@ -134,7 +134,8 @@ class AutoBalancerTest {
     @Test
     void spreadsLeadersAfterOnePeriodAndThenRests() {
         assertThat(run(PERIOD)).isZero();
-        assertThat(run(1)).isEqualTo(8);
+        assertThat(run(4)).isEqualTo(8);
+        assertThat(batches).map(batch -> batch.moves().size()).containsExactly(1, 2, 4, 1);
         assertThat(batches.getFirst().reason())
                 .isEqualTo("moving leaders, because of uneven leaders of topic t (12 on broker 0, 0 on broker 1)");
         assertThat(leaders()).containsOnly(4L);
@@ -164,7 +165,7 @@ class AutoBalancerTest {
         reportsAreComplete = false;
         assertThat(run(600)).isZero();
         reportsAreComplete = true;
-        assertThat(run(1)).isEqualTo(8);
+        assertThat(run(4)).isEqualTo(8);
     }
 
     @Test
@@ -175,7 +176,7 @@ class AutoBalancerTest {
         IntStream.range(0, 12).forEach(index -> setInSync(index, List.of(0, 1, 2)));
 
         assertThat(run(PERIOD)).isZero();
-        assertThat(run(1)).isEqualTo(8);
+        assertThat(run(4)).isEqualTo(8);
     }
 
     @Test

@@ -92,6 +92,18 @@ class BrokerLivenessTest {
     }
 
     @Test
+    void waitsForNoHeartbeatOfAFormerControllerThatRefusesConnections() {
+        heartbeat(0, 5, 100, false);
+        heartbeat(1, broker(1).epoch(), 100, false);
+        liveness.setFormerController(broker(1));
+        liveness.reset(image, 1_000);
+        liveness.setRefusedSince(Map.of(0, 800L, 1, 800L));
+        check(1_300);
+        assertThat(broker(1).state()).isEqualTo(BrokerState.FENCED);
+        assertThat(broker(0).state()).isEqualTo(BrokerState.UNFENCED);
+    }
+
+    @Test
     void waitsForAFirstHeartbeatBeforeItFencesEarly() {
         heartbeat(1, broker(1).epoch(), 100, false);
         liveness.reset(image, 1_000);

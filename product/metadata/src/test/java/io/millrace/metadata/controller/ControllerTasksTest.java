@@ -19,11 +19,14 @@ import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.local.LocalMetadataLog;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
@@ -98,29 +101,31 @@ class ControllerTasksTest {
     }
 
     @Test
-    void electsThePreferredLeaderAtTheConfiguredInterval() {
+    void electsPreferredLeadersGraduallyAtTheConfiguredInterval() {
         heartbeat(0);
         heartbeat(1);
-        log.submit(new CreateTopic("t", TOPIC, List.of(List.of(0, 1)), Map.of()))
+        log.submit(new CreateTopic("t", TOPIC, Collections.nCopies(10, List.of(0, 1)), Map.of()))
                 .join();
         log.submit(new ChangeBrokerState(0, broker(0).epoch(), BrokerState.FENCED))
                 .join();
-        assertThat(partition().leader()).isEqualTo(1);
         heartbeat(0);
         List<InSyncReplica> both = List.of(new InSyncReplica(1, -1), new InSyncReplica(0, -1));
-        log.submit(new AlterPartitions(
-                        1,
-                        broker(1).epoch(),
-                        List.of(new InSyncChange(
-                                TOPIC, 0, partition().leaderEpoch(), partition().partitionEpoch(), both, false))))
-                .join();
-        tasks.tick();
-        awaitPending();
-        assertThat(partition().leader()).as("not yet").isEqualTo(1);
-        clock.addAndGet(5 * SESSION);
-        tasks.tick();
-        awaitPending();
-        assertThat(partition().leader()).isZero();
+        List<InSyncChange> changes = IntStream.range(0, 10)
+                .mapToObj(index -> new InSyncChange(
+                        TOPIC, index, partition().leaderEpoch(), partition().partitionEpoch(), both, false))
+                .toList();
+        log.submit(new AlterPartitions(1, broker(1).epoch(), changes)).join();
+
+        List<Long> led = new ArrayList<>();
+        for (long step : List.of(0L, 5 * SESSION, 0L, 200L, 200L, 200L)) {
+            clock.addAndGet(step);
+            tasks.tick();
+            awaitPending();
+            led.add(log.image().topic("t").orElseThrow().partitions().stream()
+                    .filter(each -> each.leader() == 0)
+                    .count());
+        }
+        assertThat(led).containsExactly(0L, 1L, 1L, 3L, 7L, 10L);
     }
 
     @Test

@@ -87,6 +87,13 @@ public final class PeerNetwork implements Closeable {
         return link == null ? OptionalLong.empty() : link.refusedSince();
     }
 
+    /** Whether a peer refuses connections, and has none to this broker either, as it would with just a wrong address. May start to connect. */
+    public boolean hasStopped(String peer) {
+        return !isConnectedFrom(peer)
+                && !isConnected(peer)
+                && refusedSince(peer).isPresent();
+    }
+
     /** Whether there is a connection to a peer, after a successful handshake. If not, starts to connect. */
     public boolean isConnected(String peer) {
         PeerLink link = links.get(peer);

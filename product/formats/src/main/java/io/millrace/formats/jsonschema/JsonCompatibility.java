@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.BooleanNode;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.ValuePath;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -36,6 +37,7 @@ final class JsonCompatibility {
     private final JsonStructureRules structure;
     private final JsonOverlap overlaps;
     private final OneOfChanges oneOfChanges;
+    private final ObjectSplits splits;
 
     /** Comparisons that are running or have passed. A recursive schema meets them again. A failure takes back those that began after it. */
     private final LinkedHashSet<Question> assumed = new LinkedHashSet<>();
@@ -53,6 +55,7 @@ final class JsonCompatibility {
         this.overlaps = new JsonOverlap(readerSchema, writerSchema, budget);
         this.oneOfChanges = new OneOfChanges(readerSchema, writerSchema, budget, equivalence, overlaps);
         this.structure = new JsonStructureRules(readerSchema, writerSchema, budget, this::compare);
+        this.splits = new ObjectSplits(reader, writer, readerSchema, writerSchema, budget, this::compare);
     }
 
     static List<String> problems(JsonValidator reader, JsonValidator writer) {
@@ -165,15 +168,37 @@ final class JsonCompatibility {
         for (JsonNode conjunct : readerSchema.conjuncts(read)) {
             problems.addAll(compare(conjunct, written, path));
         }
+        Set<JsonKind> mayOverlap = EnumSet.copyOf(written.kinds());
         for (String keyword : List.of("oneOf", "anyOf")) {
             for (JsonKind kind : read.has(keyword) ? written.kinds() : Set.<JsonKind>of()) {
-                problems.addAll(compareBranches(keyword, read.path(keyword), written.only(kind), path));
+                List<String> found = compareBranches(keyword, read.path(keyword), written.only(kind), path);
+                if (!found.isEmpty() && kind == JsonKind.OBJECT) {
+                    found = compareSplit(keyword, read.path(keyword), written.only(kind), path)
+                            .orElse(found);
+                    if (keyword.equals("oneOf")) {
+                        mayOverlap.remove(kind); // a split passes only without an overlap
+                    }
+                }
+                problems.addAll(found);
             }
         }
-        if (problems.isEmpty() && read.has("oneOf")) {
-            overlap(read.path("oneOf"), written).ifPresent(reason -> problems.add(path.subject() + ": " + reason));
+        if (problems.isEmpty() && read.has("oneOf") && !mayOverlap.isEmpty()) {
+            overlap(read.path("oneOf"), new WrittenValues(written.parts(), mayOverlap, written.decided()))
+                    .ifPresent(reason -> problems.add(path.subject() + ": " + reason));
         }
         return problems;
+    }
+
+    /** Has no result until {@link #answer} has chosen among the writer's own branches, which is cheaper and usually enough. */
+    private Optional<List<String>> compareSplit(
+            String keyword, JsonNode branches, WrittenValues objects, ValuePath path) {
+        if (objects.undecidedCombination().isPresent()) {
+            return Optional.empty();
+        }
+        List<JsonNode> possible = branches.valueStream()
+                .filter(branch -> !oneOfChanges.equalsOtherBranch(branch, objects))
+                .toList();
+        return splits.compare(keyword, possible, objects, path);
     }
 
     /** The reader rejects a value that matches two branches of its {@code oneOf}. */

@@ -58,7 +58,8 @@ final class OneOfChanges {
         return found;
     }
 
-    private boolean equalsOtherBranch(JsonNode branch, WrittenValues written) {
+    /** Tests if a branch of the reader equals one of the writer's that these values do not take, and therefore do not match. */
+    boolean equalsOtherBranch(JsonNode branch, WrittenValues written) {
         return written.all("oneOf").stream()
                 .flatMap(old -> equalBranches
                         .computeIfAbsent(

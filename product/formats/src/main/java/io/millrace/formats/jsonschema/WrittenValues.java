@@ -68,10 +68,14 @@ record WrittenValues(List<JsonNode> parts, Set<JsonKind> kinds, List<JsonNode> d
         return new WrittenValues(parts, kinds, more).and(List.of(branch), writer);
     }
 
+    List<JsonNode> combinations() {
+        return Stream.concat(all("oneOf").stream(), all("anyOf").stream()).toList();
+    }
+
     Optional<JsonNode> undecidedCombination() {
         Set<JsonNode> done = Collections.newSetFromMap(new IdentityHashMap<>());
         done.addAll(decided);
-        return Stream.concat(all("oneOf").stream(), all("anyOf").stream())
+        return combinations().stream()
                 .filter(combination -> !done.contains(combination))
                 .findFirst();
     }
@@ -122,7 +126,7 @@ record WrittenValues(List<JsonNode> parts, Set<JsonKind> kinds, List<JsonNode> d
             return Optional.of(List.of("null", "true", "false"));
         }
         return all("enum").stream()
-                .findFirst()
+                .min(Comparator.comparingInt(JsonNode::size))
                 .map(keys -> keys.valueStream().map(JsonNode::textValue).toList());
     }
 }

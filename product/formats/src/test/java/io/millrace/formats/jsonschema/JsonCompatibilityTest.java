@@ -130,6 +130,7 @@ class JsonCompatibilityTest {
             {'maximum':5} | {'minimum':3} | {'minimum':1} | 2
             {'maximum':5} | {'minimum':3,'maximum':8} | {'minimum':3,'maximum':9} |
             {'const':'a'} | {'const':'b'} | {'enum':['a','b']} | 'a'
+            OPEN{},'required':['a']} | OPEN{'k':{'enum':[1,2]}},'required':['k']} | OPEN{'k':{'const':1}},'required':['k']},OPEN{'k':{'const':2}},'required':['k']} |
             CLOSED{'id':{},'a':{}}} | CLOSED{'id':{},'b':{}}} | CLOSED{'id':{},'b':{},'c':{}}} |
             CLOSED{'id':{},'a':{}}} | CLOSED{'id':{},'b':{}}} | CLOSED{'id':{},'b':{}}},CLOSED{'id':{},'c':{}}} |
             CLOSED{'id':{},'a':{}}} | CLOSED{'id':{},'b':{}}} | CLOSED{'id':{},'b':{},'a':{}}} | {'a':1}
@@ -150,6 +151,53 @@ class JsonCompatibilityTest {
             assertThat(violation(reader, lost)).isNotEmpty();
             assertThat(reader.problemsReading(writer)).isNotEmpty();
         }
+    }
+
+    /** The columns are the writer's field k, its required fields, the reader's branches, and the problem with anyOf and with oneOf. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {'enum':[1,2]}     | 'k' | K1}},K2}}                        | |
+            {'enum':[1,2,3]}   | 'k' | K1}},OPEN{'k':{'not':{'const':1}}}},{'type':'null'} | |
+            {'enum':[1,2,3]}   | 'k' | K1}},{'oneOf':[K2}},K3}}]}       | |
+            {'type':'boolean'} | 'k' | Ktrue}},Kfalse}}                 | |
+            {'anyOf':[{'const':1},{'type':'null'}]} | 'k' | K1}},Knull}} | |
+            {'enum':[1,2,3],'maximum':2} | 'k' | K1}},K2}}              | |
+            {'enum':[1,2]}     | 'k' | K1}},K2}},{'required':['other']} | |
+            {'enum':[1,2]}     | 'k' | K1,'next':{'$ref':'#'}}},K2,'next':{'$ref':'#'}}} | |
+            {'enum':[1,2]}     | 'k','b' | K1}},K2,'b':{'const':true}}},K2,'b':{'const':false}}} | |
+            {'enum':[1,2]}     | 'b' | K1}},K2},'required':['k']}       | |
+            {'enum':[1,2]}     | 'b' | K1}},K2}}                        | | may match the writer's object if 'k' is absent
+            {'enum':[1,2]}     | 'k' | K1}},K2}},K2},'not':{'required':['b']}} | | may match the writer's object if 'k' is 2
+            {'enum':[1,2]}     | 'b' | K1},'required':['k']},K2},'required':['k']} | 'k' is absent | 'k' is absent
+            {'enum':[1,2,3]}   | 'k' | K1}},K2}}                        | 'k' is 3 | 'k' is 3
+            {'enum':[1,2]}     | 'k' | K1}},K2},'required':['next']}    | Field 'next' | Field 'next'
+            {'type':'integer'} | 'k' | K1}},K2}}                        | Field 'k' | Field 'k'
+            """)
+    void splitsObjectByTheValuesOfAField(String field, String required, String branches, String ofAnyOf, String ofOneOf)
+            throws Exception {
+        ParsedSchema writer = parse(expand("CLOSED{'k':%s,'b':{'type':'boolean'},'next':{'$ref':'#'}},'required':[%s]}"
+                .formatted(field, required)));
+        for (String keyword : List.of("anyOf", "oneOf")) {
+            String reader = "{'" + keyword + "':[" + branches.replaceAll("K(\\w+)", "OPEN{'k':{'const':$1}") + "]}";
+            List<String> problems = parse(expand(reader)).problemsReading(writer);
+            String expected = keyword.equals("anyOf") ? ofAnyOf : ofOneOf;
+
+            if (expected == null) {
+                assertThat(problems).as(keyword).isEmpty();
+            } else {
+                assertThat(problems).as(keyword).first().asString().contains(expected);
+            }
+        }
+    }
+
+    @Test
+    void splitsObjectIntoHundredsOfBranches() throws Exception {
+        List<Integer> values = IntStream.range(0, 200).boxed().toList();
+        String object = expand("CLOSED{'k':{'enum':%s},'id':{'type':'string'}},'required':['k']}");
+        ParsedSchema split = parse("{'oneOf':"
+                + values.stream().map(value -> object.formatted(List.of(value))).toList() + "}");
+
+        assertThat(split.problemsReading(parse(object.formatted(values)))).isEmpty();
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,24 @@ class RandomJsonSchemasTest {
         });
     }
 
+    @Test
+    void compatibleSplitAcceptsAllRecordsOfTheObject() throws Exception {
+        assertCompatibleReadersAcceptAllRecords(() -> {
+            long shape = random.nextLong();
+            UnaryOperator<String> object =
+                    values -> "'type':'object','properties':{'a':{'enum':[%s]},'b':%s},'required':[%s]"
+                            .formatted(
+                                    values,
+                                    subschema(shape, 2).replace("oneOf", "anyOf"),
+                                    pick(random, List.of("'a'", "'a'", "'a'", "'a','b'", "")));
+            List<String> branches = Stream.of("1", "'a'", "null")
+                    .map(value -> pick(random, List.of(value, value, value, value, value + ",2", "1,null")))
+                    .map(values -> "{" + object.apply(values) + "}")
+                    .toList();
+            return List.of(pick(random, List.of("'oneOf':", "'anyOf':")) + branches, object.apply("1,'a',null"));
+        });
+    }
+
     /** @param pairs generates the keywords of a reader and a writer */
     private void assertCompatibleReadersAcceptAllRecords(Supplier<List<String>> pairs) throws Exception {
         List<String> values = values();
@@ -178,6 +197,10 @@ class RandomJsonSchemasTest {
             values.add(containers
                     .get(i % containers.size())
                     .formatted(values.get(random.nextInt(values.size())), values.get(random.nextInt(12))));
+        }
+        for (String discriminator : List.of("1", "'a'", "null")) {
+            values.add("{'a':" + discriminator + "}");
+            values.add("{'a':" + discriminator + ",'b':" + values.get(random.nextInt(12)) + "}");
         }
         return values;
     }

@@ -23,13 +23,15 @@ import org.jspecify.annotations.Nullable;
  * @param schemaId the id that the bytes or their header name, also if it is unknown
  * @param problem why the bytes were not decoded, or why the content may be that of another Protobuf message, as a sentence for users
  * @param message the full name of a Protobuf message that is not the first of its schema
+ * @param loss why encoding the JSON of the content would change the record, as a sentence for users. Filters and queries can still use it
  */
 public record DecodedBytes(
         String format,
         @Nullable Object content,
         @Nullable SchemaId schemaId,
         @Nullable String problem,
-        @Nullable String message) {
+        @Nullable String message,
+        @Nullable String loss) {
     public static final String BINARY = "binary";
     public static final String TEXT = "text";
     public static final String JSON = "JSON";
@@ -46,11 +48,16 @@ public record DecodedBytes(
 
     public DecodedBytes(
             String format, @Nullable Object content, @Nullable SchemaId schemaId, @Nullable String problem) {
-        this(format, content, schemaId, problem, null);
+        this(format, content, schemaId, problem, null, null);
     }
 
     DecodedBytes(String format, @Nullable Object content) {
         this(format, content, null, null);
+    }
+
+    /** The problem, or otherwise the loss. */
+    public @Nullable String warning() {
+        return problem == null ? loss : problem;
     }
 
     /** Decodes bytes that have no schema id in the format that they most likely have. */

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +127,8 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
             FramedBytes.Payload payload = framed.payload(schema);
             MessageChoice choice = payload.message(schema);
             List<Integer> indexes = choice.indexes();
-            Object content = schema.decode(payload.bytes(), indexes);
+            var firstLoss = new AtomicReference<@Nullable String>();
+            Object content = schema.decode(payload.bytes(), indexes, loss -> firstLoss.compareAndSet(null, loss));
             String ambiguity = choice.ambiguity();
             if (ambiguity != null && choice.isArbitrary()) {
                 return DecodedBytes.undecoded(bytes, framed.id(), ambiguity);
@@ -135,7 +137,12 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
                     ? null
                     : schema.recordName(indexes).orElse(null);
             return new DecodedBytes(
-                    schema.type().label() + ", schema " + framed.id(), content, framed.id(), ambiguity, message);
+                    schema.type().label() + ", schema " + framed.id(),
+                    content,
+                    framed.id(),
+                    ambiguity,
+                    message,
+                    firstLoss.get());
         } catch (SchemaMismatchException e) {
             return withoutSchema(bytes, framed, "The bytes do not fit schema " + framed.id() + ": " + e.getMessage());
         }

@@ -115,8 +115,8 @@ public final class RecordText {
             if (decoded.message() != null) {
                 json.writeStringField(name + "Message", decoded.message());
             }
-            if (decoded.problem() != null) {
-                json.writeStringField(name + "Warning", decoded.problem());
+            if (decoded.warning() != null) {
+                json.writeStringField(name + "Warning", decoded.warning());
             }
         }
     }

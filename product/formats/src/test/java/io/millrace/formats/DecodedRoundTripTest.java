@@ -1,16 +1,22 @@
 package io.millrace.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.StreamWriteFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.protobuf.CodedOutputStream;
+import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.registry.FramedBytes;
+import io.millrace.formats.registry.RecordPart;
+import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.registry.ScriptedRegistry;
 import io.millrace.formats.schema.InputNotation;
+import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -27,8 +33,12 @@ import java.util.stream.Stream;
 import org.apache.avro.Schema;
 import org.apache.avro.io.Encoder;
 import org.apache.avro.io.EncoderFactory;
+import org.assertj.core.api.Assertions;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks for generated schemas that the JSON text of a decoded record is encoded as the same bytes. The formats' libraries write the records. */
 @Tag("system")
@@ -109,6 +119,48 @@ class DecodedRoundTripTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            optional google.protobuf.Value     | 0a0911000000000000f87f     | true  | has the number NaN
+            optional google.protobuf.ListValue | 0a0b0a0911000000000000f0ff | true  | has the number -Infinity
+            repeated google.protobuf.Value     | 0a00                       | true  | has a google.protobuf.Value without a kind
+            optional google.protobuf.Struct    | 0a050a030a0161             | true  | has a google.protobuf.Value without a kind
+            optional google.protobuf.Value     | 0a020801                   | true  | has a NullValue with the number 1
+            optional google.protobuf.Struct    | 0a023801                   | false | has a field or an enum number
+            map<int32, E>                      | 0a0408011005               | false | has a field or an enum number
+            optional confluent.type.Decimal    | 0a050a017b1002             | true  | has more digits than its precision
+            optional string                    | 0a01e4                     | true  | is not valid UTF-8
+            """)
+    void warnsOfProtobufValuesThatJsonDoesNotExpress(String field, String payload, boolean isValid, String loss)
+            throws Exception {
+        String schema = """
+                syntax = "proto2"; import "google/protobuf/struct.proto"; import "confluent/type/decimal.proto";
+                enum E { A = 0; } message M { %s f = 1; }""".formatted(field);
+        ParsedSchema parsed = SchemaParser.parse(new SchemaText(SchemaType.PROTOBUF, schema, List.of()));
+
+        assertThat(loss(SchemaType.PROTOBUF, schema, "00" + payload)).startsWith("Field 'f' " + loss);
+        assertThat(catchThrowable(() -> parsed.validate(ByteBuffer.wrap(hex(payload)), List.of(0))) == null)
+                .isEqualTo(isValid);
+    }
+
+    @Test
+    void warnsOfAvroValuesThatJsonDoesNotExpress() throws Exception {
+        assertThat(loss(SchemaType.AVRO, "'string'", "02e4")).contains("UTF-8");
+        assertThat(loss(SchemaType.AVRO, "'string'", "06efbfbd")).isNull();
+        assertThat(loss(SchemaType.AVRO, "{'type':'bytes','logicalType':'big-decimal'}", "0201a01f"))
+                .contains("base64");
+    }
+
+    private @Nullable String loss(SchemaType type, String schema, String afterId) throws IOException {
+        var schemas = new SchemaCache(new ScriptedRegistry()
+                .with("s", 1, type, schema.replace('\'', '"'))
+                .client());
+        DecodedBytes decoded = new RecordDecoding(schemas, Decoding.AUTO, Decoding.AUTO)
+                .decode(RecordPart.VALUE, ByteBuffer.wrap(hex("0000000001" + afterId)), List.of());
+        assertThat(decoded.problem()).isNull();
+        return decoded.loss();
+    }
+
     @Test
     void keepsJsonRecords() throws Exception {
         for (int i = 0; i < ROUNDS; i++) {
@@ -129,7 +181,8 @@ class DecodedRoundTripTest {
             try (JsonGenerator json = JSON.createGenerator(text)) {
                 new DecodedBytes(
                                 type.label(),
-                                encoder.schema().decode(ByteBuffer.wrap(payload), encoder.messageIndexes()))
+                                encoder.schema()
+                                        .decode(ByteBuffer.wrap(payload), encoder.messageIndexes(), Assertions::fail))
                         .writeContent(ByteBuffer.wrap(payload), json);
             }
             String description = "seed " + SEED + ": " + text + " in " + schema;

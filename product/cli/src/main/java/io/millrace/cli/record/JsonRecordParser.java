@@ -13,6 +13,7 @@ import io.millrace.cli.input.JsonItems;
 import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.registry.RecordEncoding;
+import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.schema.AmbiguousValueException;
 import io.millrace.formats.schema.ExactNumbers;
@@ -47,8 +48,8 @@ import org.jspecify.annotations.Nullable;
  * timestamp               milliseconds since 1970, or "2026-01-31T12:00:00Z"
  * partition               a number
  * topic, offset           ignored, so that the output of {@code millrace consume --json} can be produced again
- * keyError, valueError    ignored, too
- * valueWarning            the same for keys. It marks a value that may be another message, and is rejected
+ * keyError, valueError    mark bytes that were not decoded. They are rejected if a schema would encode them
+ * valueWarning            the same for keys. It marks a value that may differ from its original, and is rejected
  * valueSchemaId, ...Guid  the same for keys. They mark a decoded value, which needs a schema and is always taken as JSON
  * valueMessage            the same for keys. The Protobuf message, if it is not the first of its schema
  * keyDecodedFrom          marks a key whose text differs from its original bytes. It is rejected unless a schema encodes it
@@ -174,11 +175,19 @@ public final class JsonRecordParser implements RecordParser {
                     hasOffset |= name.equals("offset");
                     json.skipChildren();
                 }
-                case "keyError", "valueError" -> json.skipChildren();
+                case "keyError", "valueError" -> {
+                    RecordPart part = name.startsWith("key") ? RecordPart.KEY : RecordPart.VALUE;
+                    if (encoding.encodes(part)) {
+                        throw new RecordFormatException(
+                                "its " + part.label()
+                                        + " was not decoded, so a schema cannot encode it. Copy the record with 'millrace replay'");
+                    }
+                    json.skipChildren();
+                }
                 case "keyWarning", "valueWarning" ->
-                    throw new RecordFormatException(
-                            "its original may be another message. Copy the record with 'millrace replay', or remove '"
-                                    + name + "' to store it as shown");
+                    throw new RecordFormatException("it may differ from its original. "
+                            + RegistryFailures.sentence(json.getText())
+                            + " Copy the record with 'millrace replay', or remove '" + name + "' to store it as shown");
                 case "keySchemaId", "keySchemaGuid", "valueSchemaId", "valueSchemaGuid" -> {
                     decoded.add(name.startsWith("key") ? RecordPart.KEY : RecordPart.VALUE);
                     json.skipChildren();

@@ -16,7 +16,7 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Decodes the keys and values that the user has asked for, and warns of those that stay bytes. For one thread. */
+/** Decodes the keys and values that the user has asked for, and warns of those that stay bytes or are ambiguous. For one thread. */
 public final class CommandDecoding {
     private static final int WARNINGS_MAX = 5;
 
@@ -68,7 +68,13 @@ public final class CommandDecoding {
         try {
             DecodedBytes decoded = decoding.decode(part, ByteBuffer.wrap(bytes), consumed.headers());
             if (decoded.problem() != null) {
-                warn(part, consumed, decoded.problem(), decoded.message());
+                warn(
+                        part,
+                        consumed,
+                        decoded.problem(),
+                        decoded.message() == null ? "not decoded" : "shown as " + decoded.message());
+            } else if (decoded.loss() != null) {
+                warn(part, consumed, decoded.loss(), "not shown exactly");
             }
             return decoded;
         } catch (IOException e) {
@@ -95,11 +101,10 @@ public final class CommandDecoding {
         return part == RecordPart.KEY ? consumed.key() : consumed.value();
     }
 
-    private void warn(
-            RecordPart part, ConsumerRecord<byte[], byte[]> consumed, String problem, @Nullable String shownAs) {
+    private void warn(RecordPart part, ConsumerRecord<byte[], byte[]> consumed, String problem, String outcome) {
         if (warned.size() < WARNINGS_MAX && warned.add(problem)) {
             warn("The " + part.label() + " at offset " + consumed.offset() + " of partition " + consumed.partition()
-                    + (shownAs == null ? " is not decoded. " : " is shown as " + shownAs + ". ")
+                    + " is " + outcome + ". "
                     + RegistryFailures.sentence(problem)
                     + (warned.size() < WARNINGS_MAX ? "" : " Further reasons are not shown."));
         }

@@ -3,11 +3,13 @@ package io.millrace.cli.input;
 import static java.nio.charset.StandardCharsets.UTF_16LE;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -227,6 +229,27 @@ class ProduceFilesTest {
         assertThat(cluster.run("schema register after " + write("o.proto", file.formatted(nested, map))))
                 .contains("Registered version 2")
                 .doesNotContain("Declare");
+    }
+
+    @Test
+    void rejectsDecodedLinesThatWouldChangeTheRecord() throws IOException {
+        cluster.run("schema register inexact " + write("text.avsc", "{\"type\":\"string\"}"));
+        cluster.run("topic create inexact --partitions 1");
+        cluster.run("produce inexact --schema inexact --file " + write("f", "a"));
+        String undecoded = jsonLines("inexact --value-decoder int32").getFirst();
+        byte[] latin1 = new JsonMapper().readTree(undecoded).path("valueBase64").binaryValue();
+        latin1[latin1.length - 1] = (byte) 0xE4;
+        cluster.run("produce inexact --format json --file "
+                + write("f", "{\"valueBase64\":\"" + Base64.getEncoder().encodeToString(latin1) + "\"}"));
+        String again = "produce inexact --schema inexact --format json --file ";
+
+        assertThat(cluster.run("consume inexact --decode --until-end"))
+                .contains("offset 1 of partition 0 is not shown exactly");
+        assertThat(cluster.run(
+                        ExitCode.USAGE,
+                        again + write("f", jsonLines("inexact --decode").getLast())))
+                .contains("A string is not valid UTF-8", "remove 'valueWarning'");
+        assertThat(cluster.run(ExitCode.USAGE, again + write("f", undecoded))).contains("its value was not decoded");
     }
 
     @Test

@@ -61,7 +61,7 @@ record RecordView(RecordDecoding decoding, int bytesMax) {
             return data.put("text", Utils.utf8(shown));
         }
         Optional.ofNullable(decoded.schemaId()).ifPresent(id -> data.put("schema", id.toString()));
-        Optional.ofNullable(decoded.problem()).ifPresent(problem -> data.put("problem", problem));
+        Optional.ofNullable(decoded.warning()).ifPresent(problem -> data.put("problem", problem));
         if (!format.equals(DecodedBytes.BINARY) && !format.equals(Decoding.HEX.label())) {
             DecodedJson json = DecodedJson.of(decoded, bytes, bytesMax);
             data.put("decoded", json.text());

@@ -5,9 +5,11 @@ import io.millrace.formats.schema.SchemaMismatchException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
 
@@ -16,26 +18,31 @@ final class AvroReader {
     /** Nulls and empty records take no bytes, so a few bytes can declare any number of them. */
     private static final long VALUES_WITHOUT_BYTES_MAX = 1_000;
 
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+
     private final AvroInput input;
     private final boolean decoding;
+    private final Consumer<String> losses;
     private final long valuesMax;
     private final @Nullable AvroBranchNames branchNames;
     private long values;
 
-    private AvroReader(ByteBuffer payload, boolean decoding) {
+    private AvroReader(ByteBuffer payload, boolean decoding, Consumer<String> losses) {
         long forSize = VALUES_WITHOUT_BYTES_MAX + (long) SchemaLimits.DEPTH_MAX * payload.remaining();
         this.input = new AvroInput(payload);
         this.decoding = decoding;
+        this.losses = losses;
         this.branchNames = decoding ? new AvroBranchNames(payload.remaining()) : null;
         this.valuesMax = decoding ? Math.min(forSize, SchemaLimits.decodedValuesMax(payload.remaining())) : forSize;
     }
 
-    static @Nullable Object decode(Schema schema, ByteBuffer payload) throws SchemaMismatchException {
-        return new AvroReader(payload, true).payload(schema);
+    static @Nullable Object decode(Schema schema, ByteBuffer payload, Consumer<String> losses)
+            throws SchemaMismatchException {
+        return new AvroReader(payload, true, losses).payload(schema);
     }
 
     static void validate(Schema schema, ByteBuffer payload) throws SchemaMismatchException {
-        new AvroReader(payload, false).payload(schema);
+        new AvroReader(payload, false, _ -> {}).payload(schema);
     }
 
     private @Nullable Object payload(Schema schema) throws SchemaMismatchException {
@@ -115,7 +122,13 @@ final class AvroReader {
 
     private @Nullable String string() throws AvroMismatch {
         if (decoding) {
-            return new String(input.readBytes(input.readLength()), StandardCharsets.UTF_8);
+            byte[] bytes = input.readBytes(input.readLength());
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            if (text.indexOf(REPLACEMENT_CHARACTER) >= 0
+                    && !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
+                losses.accept("A string is not valid UTF-8");
+            }
+            return text;
         }
         input.skipString();
         return null;
@@ -123,7 +136,11 @@ final class AvroReader {
 
     private @Nullable Object bytes(Schema type, int length) throws AvroMismatch {
         if (decoding) {
-            return AvroLogicalValues.fromBytes(type, input.readBytes(length));
+            Object value = AvroLogicalValues.fromBytes(type, input.readBytes(length));
+            if (value instanceof byte[] && AvroLogicalValues.name(type).endsWith("decimal")) {
+                losses.accept("A decimal has no digits or too many, and appears as base64");
+            }
+            return value;
         }
         input.skip(length);
         return null;

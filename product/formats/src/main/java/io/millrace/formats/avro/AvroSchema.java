@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.avro.Schema;
 import org.jspecify.annotations.Nullable;
@@ -118,8 +119,9 @@ public final class AvroSchema implements ParsedSchema {
     }
 
     @Override
-    public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException {
-        return AvroReader.decode(schema, payload);
+    public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes, Consumer<String> losses)
+            throws SchemaMismatchException {
+        return AvroReader.decode(schema, payload, losses);
     }
 
     @Override

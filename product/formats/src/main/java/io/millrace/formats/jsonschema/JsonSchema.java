@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** A JSON Schema of draft 4, 6, 7, 2019-09 or 2020-12. */
@@ -109,7 +110,8 @@ public final class JsonSchema implements ParsedSchema {
 
     /** Does not check the record against the schema: a record that breaks it is still readable. */
     @Override
-    public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException {
+    public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes, Consumer<String> losses)
+            throws SchemaMismatchException {
         return JsonValues.readPlain(payload);
     }
 

@@ -21,6 +21,10 @@ record FieldPath(ValuePath path, int depth) {
 
     /** @param predicate continues a sentence whose subject is the field */
     SchemaMismatchException mismatch(String predicate) {
-        return new SchemaMismatchException(path.subject() + " " + predicate, path.firstStep(), null);
+        return new SchemaMismatchException(sentence(predicate), path.firstStep(), null);
+    }
+
+    String sentence(String predicate) {
+        return path.subject() + " " + predicate;
     }
 }

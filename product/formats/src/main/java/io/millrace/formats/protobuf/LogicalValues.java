@@ -75,6 +75,12 @@ final class LogicalValues {
         return new BigDecimal(unscaled.isEmpty() ? BigInteger.ZERO : new BigInteger(unscaled.toByteArray()), scale);
     }
 
+    /** A precision of 0 is unlimited. */
+    static boolean exceedsPrecision(BigDecimal number, Message decimal) {
+        int precision = integer(decimal, 1);
+        return precision > 0 && number.precision() > precision;
+    }
+
     static Message write(WellKnownType type, Descriptor message, JsonNode json, FieldPath path, TimeValues times)
             throws SchemaMismatchException {
         String text = json.asText();
@@ -96,7 +102,13 @@ final class LogicalValues {
                             ByteString.copyFrom(number.unscaledValue().toByteArray());
                     yield of(message, unscaled, number.precision(), number.scale());
                 }
-                default -> fieldMask(message, text);
+                default -> {
+                    if (!json.isTextual()) {
+                        throw path.mismatch(
+                                "must be paths in a string like \"id,address.city\", not " + SchemaJson.excerpt(text));
+                    }
+                    yield fieldMask(message, text);
+                }
             };
         } catch (AmbiguousValueException e) {
             throw path.mismatch("must be " + example(type) + ": " + e.getMessage());

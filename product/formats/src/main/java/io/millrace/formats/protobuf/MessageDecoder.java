@@ -11,12 +11,14 @@ import com.google.protobuf.UnknownFieldSet;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,16 +30,19 @@ final class MessageDecoder {
 
     private final Declarations declarations;
     private final int valuesMax;
+    private final Consumer<String> losses;
     private int values;
 
-    MessageDecoder(Declarations declarations, int payloadBytes) {
+    MessageDecoder(Declarations declarations, int payloadBytes, Consumer<String> losses) {
         this.valuesMax = SchemaLimits.decodedValuesMax(payloadBytes);
         this.declarations = declarations;
+        this.losses = losses;
     }
 
     @Nullable
     Object decode(ByteBuffer payload, Descriptor type, FieldPath path) throws SchemaMismatchException {
-        PayloadCheck.checkForDecoding(declarations, CodedInputStream.newInstance(payload.duplicate()), type, path);
+        PayloadCheck.checkForDecoding(
+                declarations, CodedInputStream.newInstance(payload.duplicate()), type, path, losses);
         try {
             return message(
                     DynamicMessage.newBuilder(type)
@@ -61,20 +66,47 @@ final class MessageDecoder {
 
     private @Nullable Object message(Message message, FieldPath path) throws SchemaMismatchException {
         Descriptor type = message.getDescriptorForType();
-        WellKnownType known =
-                message.getUnknownFields().asMap().isEmpty() ? WellKnownType.of(type) : WellKnownType.NONE;
+        WellKnownType known = WellKnownType.of(type);
+        if (known != WellKnownType.NONE && reportUnknownFields(message, path)) {
+            return fields(message, path);
+        }
         return switch (known) {
             case WRAPPER -> field(message, type.getField(0), path);
-            case VALUE -> {
-                FieldDescriptor kind = message.getOneofFieldDescriptor(type.getOneof(0));
-                yield kind == null ? null : field(message, kind, path);
-            }
+            case VALUE -> anyJson(message, path);
             case ANY -> any(message, path);
             default -> {
                 Object logical = LogicalValues.read(known, message);
+                if (logical instanceof BigDecimal number && LogicalValues.exceedsPrecision(number, message)) {
+                    losses.accept(path.sentence("has more digits than its precision, to which clients round it"));
+                }
                 yield logical == null ? fields(message, path) : logical;
             }
         };
+    }
+
+    /** For map entries and well-known types, whose JSON has no place for an unknown field. Returns true if there is one. */
+    private boolean reportUnknownFields(Message message, FieldPath path) {
+        boolean hasUnknown = !message.getUnknownFields().isEmpty();
+        if (hasUnknown) {
+            losses.accept(path.sentence("has a field or an enum number that "
+                    + message.getDescriptorForType().getFullName() + " does not declare"));
+        }
+        return hasUnknown;
+    }
+
+    private @Nullable Object anyJson(Message value, FieldPath path) throws SchemaMismatchException {
+        FieldDescriptor kind =
+                value.getOneofFieldDescriptor(value.getDescriptorForType().getOneof(0));
+        if (kind == null) {
+            losses.accept(path.sentence("has a google.protobuf.Value without a kind, which appears as null"));
+            return null;
+        }
+        Object content = field(value, kind, path);
+        if (content instanceof Double number && !Double.isFinite(number)) {
+            losses.accept(path.sentence(
+                    "has the number " + number + " in a google.protobuf.Value, which appears as a string"));
+        }
+        return content;
     }
 
     private Object any(Message any, FieldPath path) throws SchemaMismatchException {
@@ -140,6 +172,7 @@ final class MessageDecoder {
             Map<String, @Nullable Object> map = new LinkedHashMap<>();
             for (Object element : (List<?>) content) {
                 var entry = (Message) element;
+                reportUnknownFields(entry, path);
                 String name = String.valueOf(value(key, entry.getField(key), path));
                 map.put(name, value(value, entry.getField(value), path));
             }
@@ -160,7 +193,14 @@ final class MessageDecoder {
         return switch (value) {
             case Message message -> message(message, path);
             case ByteString bytes -> bytes.toByteArray();
-            case EnumValueDescriptor _ when Names.type(field).equals(MessageEncoder.NULL_VALUE) -> null;
+            case EnumValueDescriptor symbol
+            when Names.type(field).equals(MessageEncoder.NULL_VALUE) -> {
+                if (symbol.getNumber() != 0) {
+                    losses.accept(path.sentence(
+                            "has a NullValue with the number " + symbol.getNumber() + ", which appears as null"));
+                }
+                yield null;
+            }
             case EnumValueDescriptor symbol -> {
                 EnumValueDescriptor declared = field.getEnumType().findValueByNumber(symbol.getNumber());
                 yield declared == null ? Integer.valueOf(symbol.getNumber()) : declared.getName();

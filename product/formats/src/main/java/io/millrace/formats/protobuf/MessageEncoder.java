@@ -103,7 +103,12 @@ final class MessageEncoder {
         }
         ObjectNode fields = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) json);
         fields.remove(MessageDecoder.ANY_TYPE);
-        JsonNode content = WellKnownType.of(type) == WellKnownType.NONE ? fields : json.path("value");
+        boolean isWrapped = WellKnownType.of(type) != WellKnownType.NONE;
+        if (isWrapped && (fields.size() != 1 || !fields.has("value"))) {
+            throw path.mismatch(
+                    "must have only the field 'value' beside '@type', because it holds a " + type.getFullName());
+        }
+        JsonNode content = isWrapped ? fields.path("value") : fields;
         return LogicalValues.of(
                 any, url, message(type, content, path.field("value")).toByteString());
     }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /**
  * Checks a payload against a message without building its values. Protobuf's own parser accepts nearly any payload, because it treats a field of
@@ -30,23 +31,27 @@ final class PayloadCheck {
     private final Declarations declarations;
     private final CodedInputStream in;
     private final boolean isForDecoding;
+    private final Consumer<String> losses;
     private long values;
 
-    private PayloadCheck(Declarations declarations, CodedInputStream in, boolean isForDecoding) {
+    private PayloadCheck(
+            Declarations declarations, CodedInputStream in, boolean isForDecoding, Consumer<String> losses) {
         this.declarations = declarations;
         this.in = in;
         this.isForDecoding = isForDecoding;
+        this.losses = losses;
     }
 
     static void validate(Declarations declarations, CodedInputStream in, Descriptor message)
             throws SchemaMismatchException {
-        new PayloadCheck(declarations, in, false).message(message, FieldPath.ROOT, 0);
+        new PayloadCheck(declarations, in, false, _ -> {}).message(message, FieldPath.ROOT, 0);
     }
 
-    /** Permits unknown fields, and limits the number of values. */
-    static void checkForDecoding(Declarations declarations, CodedInputStream in, Descriptor message, FieldPath path)
+    /** Permits unknown fields, limits the number of values, and reports the strings that the parser would alter. */
+    static void checkForDecoding(
+            Declarations declarations, CodedInputStream in, Descriptor message, FieldPath path, Consumer<String> losses)
             throws SchemaMismatchException {
-        new PayloadCheck(declarations, in, true).message(message, path, 0);
+        new PayloadCheck(declarations, in, true, losses).message(message, path, 0);
     }
 
     static SchemaMismatchException tooManyValues(int max) {
@@ -127,8 +132,10 @@ final class PayloadCheck {
             case STRING -> {
                 if (field.needsUtf8Check()) {
                     in.readStringRequireUtf8();
-                } else {
+                } else if (!isForDecoding) {
                     in.skipRawBytes(in.readRawVarint32());
+                } else if (!in.readBytes().isValidUtf8()) {
+                    losses.accept(path.sentence("is not valid UTF-8"));
                 }
             }
             case ENUM -> {

@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -275,8 +276,9 @@ public final class ProtobufSchema implements ParsedSchema {
     }
 
     @Override
-    public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException {
-        return new MessageDecoder(declarations, payload.remaining())
+    public @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes, Consumer<String> losses)
+            throws SchemaMismatchException {
+        return new MessageDecoder(declarations, payload.remaining(), losses)
                 .decode(payload, message(messageIndexes), FieldPath.ROOT);
     }
 

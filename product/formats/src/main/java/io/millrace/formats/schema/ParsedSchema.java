@@ -5,6 +5,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -107,11 +108,18 @@ public interface ParsedSchema {
     /**
      * Decodes a payload, which is a key or value without its schema id.
      *
+     * @param losses gets a sentence for each value that the JSON of the result does not express, so that encoding it would change the record
      * @return maps with string keys in the order of the schema, lists, strings, numbers, booleans, byte arrays and nulls. A union is its
      *     value or a {@link NamedBranch}, an enum its symbol. Decimals are BigDecimal; dates, times and UUIDs are ISO text
      */
     @Nullable
-    Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException;
+    Object decode(ByteBuffer payload, List<Integer> messageIndexes, Consumer<String> losses)
+            throws SchemaMismatchException;
+
+    /** Decodes a payload whose result is not encoded again. */
+    default @Nullable Object decode(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException {
+        return decode(payload, messageIndexes, _ -> {});
+    }
 
     /** Checks that the whole payload is a record of this schema. */
     void validate(ByteBuffer payload, List<Integer> messageIndexes) throws SchemaMismatchException;

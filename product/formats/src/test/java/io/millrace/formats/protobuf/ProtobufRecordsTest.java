@@ -104,6 +104,7 @@ class ProtobufRecordsTest {
             {"card":"x","cash":true}      | Field 'cash' cannot be set together with 'card'
             {"created":"2026-01-31"}      | Field 'created' must be a time with a zone
             {"detail":{"@type":"x/Nope"}} | Field 'detail' has the type x/Nope
+            {"detail":{"@type":"x/google.protobuf.Duration","value":"1s","nanos":1}} | Field 'detail' must have only the field 'value'
             """)
     void namesTheFieldThatCannotBeEncoded(String json, String expected) {
         assertThatThrownBy(() -> encode(sample("order.proto"), json))
@@ -128,6 +129,14 @@ class ProtobufRecordsTest {
         assertThatThrownBy(() -> sample(name + ".proto").validate(bytes(hex), FIRST))
                 .isInstanceOf(SchemaMismatchException.class)
                 .hasMessageStartingWith(expected);
+    }
+
+    @Test
+    void rejectsAFieldMaskThatIsNoString() throws Exception {
+        ParsedSchema schema = proto3(
+                "import \"google/protobuf/field_mask.proto\"; message M { repeated google.protobuf.FieldMask a = 1; }");
+
+        assertThatThrownBy(() -> encode(schema, "{\"a\":[null]}")).hasMessageStartingWith("Field 'a[0]' must be paths");
     }
 
     @Test

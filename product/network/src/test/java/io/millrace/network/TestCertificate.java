@@ -29,8 +29,6 @@ public record TestCertificate(Path keyStore) {
         return Map.of(
                 "ssl.keystore.location",
                 keyStore.toString(),
-                "ssl.keystore.type",
-                "PKCS12",
                 "ssl.keystore.password",
                 new Password(PASSWORD),
                 "ssl.client.auth",

@@ -1,9 +1,13 @@
 package io.millrace.security.tls;
 
 import com.google.common.base.Throwables;
+import com.google.common.primitives.Bytes;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -15,7 +19,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -40,6 +43,8 @@ import org.slf4j.LoggerFactory;
 public final class ListenerTls {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerTls.class);
     private static final String PEM = "PEM";
+    private static final String JKS = "JKS";
+    private static final int STORE_HEADER_BYTES = 16;
     /** Limit for cached sessions. Only old clients need them; others keep the session state in a ticket. */
     private static final int CACHED_SESSIONS_MAX = 1_000;
 
@@ -86,14 +91,12 @@ public final class ListenerTls {
         return listener;
     }
 
-    /** Adds defaults, and the store type of PEM files, which need no configured type. */
     private static Map<String, Object> withDefaults(Map<String, Object> settings) {
         Map<String, Object> complete = new HashMap<>(settings);
         complete.putIfAbsent(SslConfigs.SSL_PROTOCOL_CONFIG, SslConfigs.DEFAULT_SSL_PROTOCOL);
         complete.putIfAbsent(SslConfigs.SSL_ENABLED_PROTOCOLS_CONFIG, List.of());
         complete.putIfAbsent(SslConfigs.SSL_CIPHER_SUITES_CONFIG, List.of());
-        detectPem(complete, SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG);
-        detectPem(complete, SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
+
         if (complete.containsKey(SslConfigs.SSL_KEYSTORE_CERTIFICATE_CHAIN_CONFIG)) {
             complete.put(SslConfigs.SSL_KEYSTORE_TYPE_CONFIG, PEM);
         }
@@ -103,26 +106,37 @@ public final class ListenerTls {
         return Map.copyOf(complete);
     }
 
-    private static void detectPem(Map<String, Object> settings, String typeKey, String locationKey) {
-        String file = String.valueOf(settings.get(locationKey)).toLowerCase(Locale.ROOT);
-        if (file.endsWith(".pem") && "JKS".equals(settings.getOrDefault(typeKey, "JKS"))) {
-            settings.put(typeKey, PEM);
-        }
+    /** Adds the type of PEM files, which need no configured one. Also checks that the files exist, because Kafka's factory would log a stack trace. */
+    private static Map<String, Object> withFileTypes(Map<String, Object> settings) {
+        Map<String, Object> complete = new HashMap<>(settings);
+        detectPem(complete, BrokerTlsKeys.KEYSTORE_TYPE, BrokerTlsKeys.KEYSTORE);
+        detectPem(complete, BrokerTlsKeys.TRUSTSTORE_TYPE, BrokerTlsKeys.TRUSTSTORE);
+        return complete;
     }
 
-    /** Kafka's factory logs a stack trace for a missing file. */
-    private static void requireFiles(Map<String, Object> settings) {
-        for (String key : List.of(BrokerTlsKeys.KEYSTORE, BrokerTlsKeys.TRUSTSTORE)) {
-            if (settings.get(key) instanceof String file && !Files.exists(Path.of(file))) {
-                throw new KafkaException("the file " + file + " of " + key + " does not exist");
+    /** JKS and PKCS #12 have control characters in their first bytes. PEM may start with any text. */
+    private static void detectPem(Map<String, Object> settings, String typeKey, String locationKey) {
+        if (!(settings.get(locationKey) instanceof String file)) {
+            return;
+        }
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            if (JKS.equals(settings.getOrDefault(typeKey, JKS))) {
+                boolean isBinary = Bytes.asList(in.readNBytes(STORE_HEADER_BYTES)).stream()
+                        .anyMatch(each -> each >= 0 && each < '\t');
+                settings.put(typeKey, isBinary ? JKS : PEM);
             }
+        } catch (NoSuchFileException _) {
+            throw new KafkaException("the file " + file + " of " + locationKey + " does not exist");
+        } catch (AccessDeniedException _) {
+            throw new KafkaException("the broker has no permission to read the file " + file + " of " + locationKey);
+        } catch (IOException e) {
+            throw new KafkaException("cannot read the file " + file + " of " + locationKey, e);
         }
     }
 
     private static DefaultSslEngineFactory load(Map<String, Object> settings) {
-        requireFiles(settings);
         DefaultSslEngineFactory factory = new DefaultSslEngineFactory();
-        factory.configure(settings);
+        factory.configure(withFileTypes(settings));
         if (factory.keystore() == null) {
             throw new KafkaException("no certificate is configured (ssl.keystore.location)");
         }
@@ -201,8 +215,7 @@ public final class ListenerTls {
      */
     public synchronized void refresh() {
         try {
-            requireFiles(settings);
-            if (engines.shouldBeRebuilt(settings)) {
+            if (engines.shouldBeRebuilt(withFileTypes(settings))) {
                 engines = load(settings);
                 LOG.info("Listener {}: loaded the changed key store or trust store", listener);
             }

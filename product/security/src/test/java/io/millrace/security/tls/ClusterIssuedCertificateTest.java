@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,21 @@ class ClusterIssuedCertificateTest {
         ClusterIssuedCertificate.of(meta, authority, List.of("127.0.0.1"));
         assertThat(Pem.certificates(Files.readString(file))).isEqualTo(Pem.certificates(authority));
         assertThat(opened).hasContent("-----BEGIN CERT");
+    }
+
+    @Test
+    void listenerDetectsPemFilesOfAnyName(@TempDir Path meta) throws Exception {
+        Path issued = ClusterIssuedCertificate.of(meta, ClusterIssuedCertificate.authority(), List.of("localhost"));
+        String authority = Files.readString(meta.resolve("ca.pem"));
+        var tls = new ListenerTls(
+                "SSL",
+                Map.of(
+                        "ssl.keystore.location",
+                        Files.copy(issued, meta.resolve("tls.key")).toString(),
+                        "ssl.truststore.location",
+                        Files.writeString(meta.resolve("ca.crt"), "0 s:CN=ca\n" + authority)
+                                .toString()));
+        assertThat(Pem.certificates(tls.issuer())).isEqualTo(Pem.certificates(authority));
     }
 
     @Test

@@ -198,7 +198,7 @@ final class TlsIT {
     void reloadsCertificateWithoutRestart() throws IOException, GeneralSecurityException {
         var first = Certificate.of(folder, "first");
         var second = Certificate.of(folder, "second");
-        var file = Files.copy(first.pem(), folder.resolve("broker-key-store.pem"));
+        var file = Files.copy(first.pem(), folder.resolve("broker-key-store"));
         var settings =
                 Map.of("listener.security.protocol.map", "PLAINTEXT:SSL", "ssl.keystore.location", file.toString());
         try (var broker = StartedBroker.start("certificate-reload", settings)) {

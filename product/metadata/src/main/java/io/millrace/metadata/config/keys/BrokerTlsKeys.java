@@ -50,8 +50,8 @@ public final class BrokerTlsKeys {
                                 + " certificate: otherwise the cluster issues one. The file is read again when it"
                                 + " changes."),
                 text(KEYSTORE_TYPE, "JKS")
-                        .doc("Format of the file in ssl.keystore.location: JKS, PKCS12 or PEM. Not needed for a"
-                                + " file whose name ends in .pem."),
+                        .doc("Format of the file in ssl.keystore.location: JKS, PKCS12 or PEM. With the default, the"
+                                + " broker detects each of them by its content."),
                 secret("ssl.keystore.password")
                         .doc("Password of the file in ssl.keystore.location. Set it if the file has one."),
                 secret("ssl.key.password")
@@ -71,8 +71,8 @@ public final class BrokerTlsKeys {
                         .doc("File with the certificates of the authorities that sign client certificates. Set it if"
                                 + " ssl.client.auth is required or requested."),
                 text(TRUSTSTORE_TYPE, "JKS")
-                        .doc("Format of the file in ssl.truststore.location: JKS, PKCS12 or PEM. Not needed for a"
-                                + " file whose name ends in .pem."),
+                        .doc("Format of the file in ssl.truststore.location: JKS, PKCS12 or PEM. With the default, the"
+                                + " broker detects each of them by its content."),
                 secret("ssl.truststore.password")
                         .doc("Password of the file in ssl.truststore.location. Set it if the file has one."),
                 secret(TRUSTED)

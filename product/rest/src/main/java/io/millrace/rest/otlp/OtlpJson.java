@@ -5,14 +5,19 @@ import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
+import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.JsonSlice;
+import io.millrace.rest.produce.Upload;
 import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
+import java.math.BigDecimal;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.shaded.com.google.protobuf.CodedOutputStream;
 import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
@@ -24,19 +29,27 @@ import org.jspecify.annotations.Nullable;
 
 /** Converts OTLP's JSON to Protobuf, without a tree. Unlike Protobuf's own JSON it has ids in hexadecimal. Unknown fields are ignored. */
 final class OtlpJson {
-    /** Protobuf's parser has the same limit. */
-    private static final int DEPTH_MAX = 100;
+    /** The most that a text with replaced bytes takes, as a string and as UTF-8, for each byte of the original. */
+    private static final int REPLACEMENT_FACTOR = 5;
 
-    private static final int BUFFER_BYTES = 32;
+    private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
     private static final JsonFactory FACTORY = JsonFactory.builder()
-            .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(DEPTH_MAX).build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(OtlpProtobuf.DEPTH_MAX)
+                    .build())
             .build();
 
     private OtlpJson() {}
 
-    static byte[] toProtobuf(byte[] body) throws IOException {
+    /** Replaces invalid characters, as {@link OtlpProtobuf#parse} does. */
+    static byte[] toProtobuf(Upload upload) throws IOException {
+        byte[] body = upload.text();
+        if (!Utf8.isWellFormed(body)) {
+            upload.use((long) REPLACEMENT_FACTOR * body.length);
+            body = Utils.utf8(Utils.utf8(body));
+        }
+        upload.use(body.length);
         try (JsonParser json = FACTORY.createParser(body)) {
             try {
                 json.nextToken();
@@ -63,13 +76,13 @@ final class OtlpJson {
     private static byte[] message(JsonParser json, Descriptor type) throws IOException {
         require(json.isExpectedStartObjectToken(), "an object");
         var bytes = new ByteArrayOutputStream();
-        var out = CodedOutputStream.newInstance(bytes, BUFFER_BYTES);
+        var out = CodedOutputStream.newInstance(bytes, OtlpProtobuf.BUFFER_BYTES);
         while (json.nextValue() != JsonToken.END_OBJECT) {
             FieldDescriptor field = field(type, json.currentName());
             if (json.hasToken(JsonToken.VALUE_STRING)
                     && type.equals(LogRecord.getDescriptor())
                     && json.currentName().equals("eventName")) {
-                out.writeString(LogEntryJson.EVENT_NAME_FIELD, json.getText());
+                out.writeString(LogEntryJson.EVENT_NAME_FIELD, valid(json.getText()));
             } else if (field == null || json.hasToken(JsonToken.VALUE_NULL)) {
                 json.skipChildren();
             } else if (field.isRepeated()) {
@@ -103,11 +116,11 @@ final class OtlpJson {
         require(json.currentToken().isScalarValue(), "a single value");
         String text = json.getText();
         switch (field.getType()) {
-            case STRING -> out.writeByteArray(number, Utils.utf8(text));
+            case STRING -> out.writeByteArray(number, Utils.utf8(valid(text)));
             case BOOL -> out.writeBool(number, json.getBooleanValue());
             case DOUBLE -> out.writeDouble(number, Double.parseDouble(text));
             case FIXED32 -> out.writeFixed32(number, Integer.parseUnsignedInt(text));
-            case FIXED64 -> out.writeFixed64(number, Long.parseUnsignedLong(text));
+            case FIXED64 -> out.writeFixed64(number, nanos(text));
             case BYTES ->
                 out.writeByteArray(
                         number,
@@ -121,6 +134,23 @@ final class OtlpJson {
             }
             default -> integer(text, field, out);
         }
+    }
+
+    /** An exporter that shortens a value can split a surrogate pair. */
+    private static String valid(String text) {
+        return UnpairedSurrogates.occurIn(text)
+                ? UNPAIRED_SURROGATE.matcher(text).replaceAll("\uFFFD")
+                : text;
+    }
+
+    /** Languages whose numbers are all doubles write a time as 1.7e+18, which Protobuf's JSON allows. */
+    private static long nanos(String text) {
+        if (text.chars().allMatch(Character::isDigit)) {
+            return Long.parseUnsignedLong(text);
+        }
+        double nanos = Double.parseDouble(text);
+        require(nanos >= 0 && nanos < (double) Long.MAX_VALUE && nanos == Math.rint(nanos), "nanoseconds since 1970");
+        return BigDecimal.valueOf(nanos).longValue();
     }
 
     /** JavaScript's exporter sends every whole number as an integer, also 1e+30. */

@@ -1,5 +1,9 @@
 package io.millrace.rest.otlp;
 
+import static io.millrace.rest.otlp.OtlpProtobuf.forEach;
+import static io.millrace.rest.otlp.OtlpProtobuf.merged;
+import static io.millrace.rest.otlp.OtlpProtobuf.parse;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpCall;
@@ -14,11 +18,9 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.shaded.com.google.protobuf.ByteString;
-import org.apache.kafka.shaded.com.google.protobuf.CodedInputStream;
 import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
 import org.apache.kafka.shaded.com.google.protobuf.UnknownFieldSet;
 import org.apache.kafka.shaded.com.google.protobuf.UnsafeByteOperations;
-import org.apache.kafka.shaded.com.google.protobuf.WireFormat;
 import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.InstrumentationScope;
 import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogRecord;
 import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogsData;
@@ -34,10 +36,6 @@ public record OtlpLogsRequest(boolean isProtobuf) implements RecordIntake.BodyFo
 
     /** Of {@code google.rpc.Status}. */
     private static final int MESSAGE_FIELD = 2;
-
-    private interface Visitor {
-        void visit(ByteString message) throws IOException;
-    }
 
     public static RestRoute route(RecordIntake intake) {
         return new RestRoute(
@@ -91,9 +89,8 @@ public record OtlpLogsRequest(boolean isProtobuf) implements RecordIntake.BodyFo
 
     @Override
     public void decode(Upload upload) throws IOException {
-        upload.use(isProtobuf ? 0 : upload.body().length);
-        ByteString logs =
-                UnsafeByteOperations.unsafeWrap(isProtobuf ? upload.body() : OtlpJson.toProtobuf(upload.body()));
+
+        ByteString logs = UnsafeByteOperations.unsafeWrap(isProtobuf ? upload.body() : OtlpJson.toProtobuf(upload));
         try {
             forEach(logs, LogsData.RESOURCE_LOGS_FIELD_NUMBER, ofResource -> addResource(upload, ofResource));
         } catch (InvalidProtocolBufferException e) {
@@ -107,42 +104,24 @@ public record OtlpLogsRequest(boolean isProtobuf) implements RecordIntake.BodyFo
     private static void addResource(Upload upload, ByteString ofResource) throws IOException {
         ByteString resourceBytes = merged(ofResource, ResourceLogs.RESOURCE_FIELD_NUMBER);
         upload.useTreeOf(resourceBytes.size());
-        Resource resource = Resource.parseFrom(resourceBytes);
+        Resource resource = parse(Resource.parser(), Resource.getDescriptor(), resourceBytes);
         long nowMs = System.currentTimeMillis();
         forEach(ofResource, ResourceLogs.SCOPE_LOGS_FIELD_NUMBER, ofScope -> {
             ByteString scopeBytes = merged(ofScope, ScopeLogs.SCOPE_FIELD_NUMBER);
             int sharedBytes = resourceBytes.size() + scopeBytes.size();
             upload.useTreeOf(sharedBytes);
-            InstrumentationScope scope = InstrumentationScope.parseFrom(scopeBytes);
+            InstrumentationScope scope =
+                    parse(InstrumentationScope.parser(), InstrumentationScope.getDescriptor(), scopeBytes);
             forEach(ofScope, ScopeLogs.LOG_RECORDS_FIELD_NUMBER, entry -> {
                 upload.useTreeOf(sharedBytes + entry.size());
+                LogRecord parsed = parse(LogRecord.parser(), LogRecord.getDescriptor(), entry);
                 upload.add(new OutgoingRecord(
                         OutgoingRecord.ANY_PARTITION,
                         nowMs,
                         null,
-                        ByteBuffer.wrap(LogEntryJson.of(LogRecord.parseFrom(entry), resource, scope))));
+                        ByteBuffer.wrap(LogEntryJson.of(parsed, resource, scope))));
             });
         });
-    }
-
-    /** Protobuf merges the occurrences of a field that is not repeated. */
-    private static ByteString merged(ByteString message, int field) throws IOException {
-        ByteString.Output all = ByteString.newOutput();
-        forEach(message, field, each -> each.writeTo(all));
-        return all.toByteString();
-    }
-
-    private static void forEach(ByteString message, int field, Visitor visitor) throws IOException {
-        CodedInputStream input = message.newCodedInput();
-        input.enableAliasing(true);
-        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
-            if (WireFormat.getTagFieldNumber(tag) == field
-                    && WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED) {
-                visitor.visit(input.readBytes());
-            } else if (WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_START_GROUP || !input.skipField(tag)) {
-                throw new InvalidProtocolBufferException("it has a group");
-            }
-        }
     }
 
     @Override

@@ -1,0 +1,71 @@
+package io.millrace.rest.produce;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.millrace.rest.otlp.OtlpLogsRequest;
+import java.io.IOException;
+import java.util.List;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.Test;
+
+/** Bodies have one character for each byte. JSON has single quotes. */
+class OtlpUploadTest {
+    private static List<String> decode(boolean isProtobuf, String body) throws IOException {
+        var upload = new Upload(body.getBytes(ISO_8859_1), new BodyMemory(1 << 24).empty());
+        new OtlpLogsRequest(isProtobuf).decode(upload);
+        return upload.records().stream()
+                .map(each -> Utils.utf8(each.content.value()).replace('"', '\''))
+                .toList();
+    }
+
+    private static String decodeJson(String entry) throws IOException {
+        return decode(false, ("{'resourceLogs':[{'scopeLogs':[{'logRecords':[" + entry + "]}]}]}").replace('\'', '"'))
+                .getFirst();
+    }
+
+    /** A Protobuf field of less than 16 KB. */
+    private static String field(int number, String content) {
+        return "" + (char) (number * 8 + 2) + (char) (content.length() % 128 + 128) + (char) (content.length() / 128)
+                + content;
+    }
+
+    @Test
+    void replacesInvalidUtf8InProtobufAndKeepsTheOtherFields() throws IOException {
+        String text = field(1, "café");
+        String entries = field(2, "\020\011" + field(5, text) + field(10, "é") + field(12, "e"))
+                + field(2, field(5, field(1, "ok")));
+        String shared = "'resource':{'caf\uFFFD':'caf\uFFFD'},'scope':{'name':'caf\uFFFD'}}";
+        assertThat(decode(
+                        true, field(1, field(1, field(1, text + field(2, text))) + field(2, field(1, text) + entries))))
+                .containsExactly(
+                        "{'severityNumber':9,'eventName':'e','body':'caf\uFFFD','attributes':{},'spanId':'e9',"
+                                + shared,
+                        "{'body':'ok','attributes':{}," + shared);
+    }
+
+    @Test
+    void refusesTruncatedAndTooDeepProtobuf() {
+        String deep = "";
+        for (int level = 0; level < 2_000; level++) {
+            deep = field(5, field(1, deep));
+        }
+        for (String value : List.of(deep, field(1, "café").substring(0, 5))) {
+            assertThatThrownBy(() -> decode(true, field(1, field(2, field(2, field(5, value))))))
+                    .hasMessageContaining("not an ExportLogsServiceRequest");
+        }
+    }
+
+    @Test
+    void replacesInvalidUtf8AndUnpairedSurrogatesInJson() throws IOException {
+        assertThat(decodeJson("{'body':{'stringValue':'café \\ud83d\\ude00\\ud83d'}}"))
+                .startsWith("{'body':'caf\uFFFD \\uD83D\\uDE00\uFFFD',");
+    }
+
+    @Test
+    void readsTimesWithAnExponent() throws IOException {
+        assertThat(decodeJson("{'timeUnixNano':1.700000000123e+18}")).contains("'2023-11-14T22:13:20.123Z'");
+        assertThatThrownBy(() -> decodeJson("{'timeUnixNano':1700000000.5}")).hasMessageContaining("nanoseconds");
+    }
+}

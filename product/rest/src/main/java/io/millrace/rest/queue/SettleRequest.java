@@ -55,9 +55,11 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
     private List<Receipt> receipts(byte[] body) {
         Set<String> texts = new LinkedHashSet<>(call.query().all("receipt"));
         try {
-            JsonNode listed = JSON.readTree(body).path("receipts");
+            JsonNode json = JSON.readTree(body);
+            JsonNode listed = json.path("receipts");
+            boolean hasOtherContent = json.isTextual() || json.size() > (listed.isArray() ? 1 : 0);
             listed.forEach(receipt -> texts.add(receipt.asText()));
-            if ((texts.isEmpty() && !listed.isArray()) || texts.size() > ReceiveRequest.LIMIT_MAX) {
+            if (hasOtherContent || (texts.isEmpty() && !listed.isArray()) || texts.size() > ReceiveRequest.LIMIT_MAX) {
                 throw usage();
             }
         } catch (IOException _) {
@@ -76,7 +78,7 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
         return new RestException(
                 400,
                 "Name up to " + ReceiveRequest.LIMIT_MAX
-                        + " receipts, as ?receipt=... or in the body as {\"receipts\":[\"...\"]}");
+                        + " receipts, as ?receipt=... or in the body as {\"receipts\":[\"...\"]} without other fields");
     }
 
     private static Optional<TopicImage> topic(ClusterImage image, Receipt receipt) {

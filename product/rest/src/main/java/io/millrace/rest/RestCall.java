@@ -4,12 +4,9 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.http.HttpCall;
 import io.millrace.http.HttpLogins;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.TopicImage;
 import io.millrace.network.user.UserRequests;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.resource.ResourceType;
 
 /**
  * One request of a user who has logged in. Safe for any thread.
@@ -20,12 +17,6 @@ public record RestCall(
         HttpCall http, QueryParameters query, UserRequests requests, RestSources sources, HttpLogins logins) {
     public ClusterImage image() {
         return sources.metadata().image();
-    }
-
-    /** Checks the permission, and returns the topic. Throws if either is missing. */
-    public TopicImage topic(String name, AclOperation operation) {
-        requests.require(operation, ResourceType.TOPIC, name);
-        return image().topic(name).orElseThrow(() -> unknownTopic(name));
     }
 
     public static RestException unknownTopic(String name) {

@@ -1,10 +1,8 @@
 package io.millrace.rest;
 
-import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.network.user.UserRequests;
-import io.millrace.protocol.BrokerRequests;
 import io.millrace.security.acl.ClientAccess;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -13,7 +11,6 @@ import java.util.function.ToIntFunction;
 /**
  * The parts of the broker that the HTTP API uses.
  *
- * @param asBroker sends requests with the rights of the broker itself
  * @param registry reaches the cluster's schema registry as a user
  * @param messageBytesMax finds {@code max.message.bytes} of a topic
  * @param createsTopics finds {@code auto.create.topics.enable}
@@ -21,8 +18,7 @@ import java.util.function.ToIntFunction;
 public record RestSources(
         UserRequests.Broker broker,
         MetadataLog metadata,
-        BrokerRequests asBroker,
-        LeaderLogs leaders,
+
         Function<ClientAccess, RegistryTransport> registry,
         ToIntFunction<String> messageBytesMax,
         BooleanSupplier createsTopics,

@@ -78,8 +78,6 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
         var routes = new RouteTable(new RestSources(
                 broker,
                 metadata.log(),
-                brokers.requests(),
-                leaders,
                 registry.router()::transport,
                 topic -> storage.topicSettings()
                         .settings(metadata.log().image(), topic)

@@ -263,6 +263,7 @@ class HttpReadTest {
         }
         api.call(400, get("invalid", "where=("));
         api.call(404, get("invalid", "partition=1"));
+        api.call(404, get("invalid", "partition=1&" + after(page("invalid", ""))));
         api.call(404, get("missing", ""));
     }
 }

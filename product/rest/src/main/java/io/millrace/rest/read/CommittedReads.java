@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntToLongFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -44,19 +43,24 @@ record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
         return topic.partitions().get(partition).leader();
     }
 
+    int leaderEpoch(int partition) {
+        return topic.partitions().get(partition).leaderEpoch();
+    }
+
     /**
      * Fetches at most so many bytes in total. The first batch can be cut off.
      *
      * @param partitions with the same leader
      */
-    List<PartitionData> fetch(List<Integer> partitions, IntToLongFunction offsets, int bytesMax) throws IOException {
+    List<PartitionData> fetch(List<Integer> partitions, ReadCursor cursor, int bytesMax) throws IOException {
         int leader = requireLeader(partitions.getFirst());
         var wanted = new FetchTopic().setTopicId(topic.id());
         partitions.forEach(partition -> wanted.partitions()
                 .add(StrictFetchLimitField.addTo(new FetchPartition())
                         .setPartition(partition)
-                        .setCurrentLeaderEpoch(topic.partitions().get(partition).leaderEpoch())
-                        .setFetchOffset(offsets.applyAsLong(partition))
+                        .setCurrentLeaderEpoch(leaderEpoch(partition))
+                        .setLastFetchedEpoch(cursor.leaderEpoch(partition))
+                        .setFetchOffset(cursor.offset(partition))
                         .setPartitionMaxBytes(bytesMax)));
         var request = new FetchRequestData()
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
@@ -97,7 +101,10 @@ record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
     private Map<Integer, Long> list(List<Integer> partitions, long timestamp) throws IOException {
         var wanted = new ListOffsetsTopic().setName(topic.name());
         partitions.forEach(partition -> wanted.partitions()
-                .add(new ListOffsetsPartition().setPartitionIndex(partition).setTimestamp(timestamp)));
+                .add(new ListOffsetsPartition()
+                        .setPartitionIndex(partition)
+                        .setCurrentLeaderEpoch(leaderEpoch(partition))
+                        .setTimestamp(timestamp)));
         var request = new ListOffsetsRequestData()
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
                 .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())

@@ -22,12 +22,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.resource.ResourceType;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the committed records behind a cursor, for a short time in each call. A partition that fails does not stop the others. For one thread at a time. */
@@ -73,8 +75,13 @@ final class CursorReader {
 
     /** @throws IOException if a leader does not say where to start */
     static CursorReader open(RestCall call, PollSteps steps, StartPoint fromByDefault) throws IOException {
-        TopicImage topic = PollSteps.readableTopic(call, call.http().parameter("topic"), _ -> true);
+        String name = call.http().parameter("topic");
+        call.requests().require(AclOperation.READ, ResourceType.TOPIC, name); // before the filter is compiled
         ReadQuery query = ReadQuery.of(call, fromByDefault);
+        int last = query.partitions().map(ReadCursor.Span::last).orElse(0);
+        TopicImage topic = PollSteps.readableTopic(call, name, known -> known.hasPartition(last));
+        query.partitions()
+                .ifPresent(span -> span.requireWithin(topic.partitions().size()));
         Optional<ReadCursor> given = Optional.ofNullable(
                         Strings.emptyToNull(call.http().header("Last-Event-ID")))
                 .or(() -> call.query().text("cursor").map(Strings::emptyToNull))
@@ -94,7 +101,16 @@ final class CursorReader {
             throws IOException {
         TopicImage topic = leaders.topic();
         ReadCursor cursor = ReadCursor.of(topic.id(), topic.partitions().size(), chosen);
-        leaders.offsets(cursor.inTurn().boxed().toList(), from).forEach(cursor::moveTo);
+        cursor.inTurn().forEach(partition -> cursor.confirm(partition, ReadCursor.NOT_STARTED));
+        List<Integer> started = cursor.inTurn()
+                .filter(partition -> !(from instanceof StartPoint.Beginning)
+                        || topic.partitions().get(partition).hasLeader())
+                .boxed()
+                .toList();
+        leaders.offsets(started, from).forEach((partition, offset) -> {
+            cursor.moveTo(partition, offset);
+            cursor.confirm(partition, leaders.leaderEpoch(partition));
+        });
         if (from instanceof StartPoint.Time(long ms)) {
             // ListOffsets also finds aborted records, and markers with the time of their commit.
             cursor.searchFor(ms);
@@ -158,7 +174,7 @@ final class CursorReader {
 
     private void followTopic(Output output) throws IOException {
         int known = topic.partitions().size();
-        topic = PollSteps.readableTopic(call, topic.name(), cursor::fits);
+        topic = PollSteps.readableTopic(call, topic.name(), cursor::isKnownTo);
         if (!cursor.fits(topic)) {
             ObjectNode gap = gap(
                     "topic",
@@ -169,6 +185,12 @@ final class CursorReader {
         }
         cursor.growTo(topic.partitions().size());
         unread.set(Math.min(known, cursor.end()), cursor.end());
+        cursor.inTurn().filter(this::hasNewLeader).forEach(unread::set);
+    }
+
+    private boolean hasNewLeader(int partition) {
+        return cursor.leaderEpoch(partition)
+                != topic.partitions().get(partition).leaderEpoch();
     }
 
     private ObjectNode gap(String reason, String message) {
@@ -220,8 +242,14 @@ final class CursorReader {
             deadlineNanos = System.nanoTime() + STEP_NANOS;
             for (PartitionData data : fetched) {
                 int partition = data.partitionIndex();
-                boolean isEmpty =
-                        data.errorCode() == Errors.NONE.code() && data.records().sizeInBytes() == 0;
+                boolean isValid = data.errorCode() == Errors.NONE.code() && !isTruncated(data);
+                if (isValid) {
+                    cursor.confirm(partition, leaders.leaderEpoch(partition));
+                    if (FetchResponse.isDivergingEpoch(data)) {
+                        continue; // the earlier leader has written nothing. The next fetch gets the records
+                    }
+                }
+                boolean isEmpty = isValid && data.records().sizeInBytes() == 0;
                 if (isEmpty && cursor.offset(partition) >= data.lastStableOffset()) {
                     reachEnd(partition);
                 } else if (isEmpty && hadRoom) {
@@ -234,8 +262,14 @@ final class CursorReader {
             cursor.turnTo(first + 1);
         }
 
+        private boolean isTruncated(PartitionData data) {
+            return FetchResponse.isDivergingEpoch(data)
+                    && data.divergingEpoch().endOffset() < cursor.offset(data.partitionIndex());
+        }
+
         private List<PartitionData> fetchFrom(int first) {
-            PartitionData recent = shared == null ? null : shared.find(topic.id(), first, cursor.offset(first));
+            PartitionData recent =
+                    shared == null || hasNewLeader(first) ? null : shared.find(topic, first, cursor.offset(first));
             if (recent != null) {
                 return List.of(recent);
             }
@@ -248,19 +282,18 @@ final class CursorReader {
             fetchBytes = Math.min(FETCH_BYTES_MAX, 2 * fetchBytes);
             try {
                 call.requests().requireByteQuota(ApiKeys.FETCH, leader);
-                return fetch(led, cursor::offset, bytesMax);
+                return fetch(led, bytesMax);
             } catch (IOException e) {
                 led.forEach(partition -> fail(partition, e));
                 return List.of();
             }
         }
 
-        private List<PartitionData> fetch(List<Integer> partitions, IntToLongFunction offsets, int bytesMax)
-                throws IOException {
-            List<PartitionData> fetched = leaders.fetch(partitions, offsets, bytesMax);
+        private List<PartitionData> fetch(List<Integer> partitions, int bytesMax) throws IOException {
+            List<PartitionData> fetched = leaders.fetch(partitions, cursor, bytesMax);
             if (shared != null) {
                 for (PartitionData data : fetched) {
-                    shared.add(topic.id(), offsets.applyAsLong(data.partitionIndex()), data);
+                    shared.add(topic, cursor.offset(data.partitionIndex()), data);
                 }
             }
             return fetched;
@@ -270,16 +303,16 @@ final class CursorReader {
             int partition = data.partitionIndex();
             cursor.turnTo(partition);
             try {
-                if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
-                    skipGap(partition);
+                if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code() || isTruncated(data)) {
+                    skipGap(data);
                     return;
                 }
                 var batches = new FetchedBatches(partition, cursor.offset(partition), Long.MAX_VALUE, this);
                 batches.read(
                         leaders.records(data),
                         Objects.requireNonNullElse(data.abortedTransactions(), List.of()),
-                        (offset, size) -> leaders.records(
-                                fetch(List.of(partition), _ -> offset, size).getFirst()));
+                        (_, size) ->
+                                leaders.records(fetch(List.of(partition), size).getFirst()));
                 cursor.moveTo(partition, batches.nextOffset());
                 if (batches.nextOffset() >= data.lastStableOffset()) {
                     reachEnd(partition);
@@ -291,10 +324,17 @@ final class CursorReader {
             }
         }
 
-        private void skipGap(int partition) throws IOException {
+        private void skipGap(PartitionData data) throws IOException {
+            int partition = data.partitionIndex();
             long from = cursor.offset(partition);
-            long to = leaders.offsets(List.of(partition), new StartPoint.Offset(from))
-                    .getOrDefault(partition, from);
+            long to = isTruncated(data)
+                    ? data.divergingEpoch().endOffset()
+                    : leaders.offsets(List.of(partition), new StartPoint.Offset(from))
+                            .getOrDefault(partition, from);
+            if (cursor.leaderEpoch(partition) == ReadCursor.NOT_STARTED) {
+                cursor.moveTo(partition, to);
+                return;
+            }
             ObjectNode gap = to > from
                     ? gap(
                             "deleted",
@@ -302,9 +342,10 @@ final class CursorReader {
                                     + " were deleted before they were read")
                     : gap(
                             "truncated",
-                            "Partition " + partition + " has lost records: it ends before offset " + from
-                                    + " of the cursor");
+                            "Partition " + partition + " has lost records: it was truncated to offset " + to
+                                    + ", and the cursor is at " + from);
             cursor.moveTo(partition, to);
+            cursor.confirm(partition, leaders.leaderEpoch(partition));
             output.gap(gap.put("partition", partition).put("from", from).put("to", to));
         }
 

@@ -20,12 +20,17 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  *   varint    the first partition, or -1 for all partitions, also later ones
  *   varint    the partition to read first, so that a busy one does not hold up the others
  *   varlong   the timestamp of {@link #searchFor}
- *   varlong   for each partition: its position, minus that of the partition before
+ *   for each partition, as differences from the partition before:
+ *   varlong   its position
+ *   varint    its {@link #leaderEpoch}
  * </pre>
  */
 final class ReadCursor {
-    /** Their cursor fits into the 8 KB that proxies allow for a header. */
+    /** Their cursor fits into the 8 KB that proxies allow for a header, unless their offsets differ by many billions. */
     static final int PARTITIONS_MAX = 1_000;
+
+    /** The leader epoch of a partition that is read from its beginning, wherever that is when it gets a leader. */
+    static final int NOT_STARTED = -1;
 
     private static final byte KIND = 0x70;
     private static final int ALL = -1;
@@ -36,35 +41,43 @@ final class ReadCursor {
     /** Twice the offset, plus 1 while the partition is searched for the timestamp. */
     private long[] positions;
 
+    private int[] leaderEpochs;
     private long searchedMs;
     private int turn;
 
     /** Consecutive partitions, including the last. */
-    record Span(int first, int last) {}
+    record Span(int first, int last) {
+        void requireWithin(int partitionCount) {
+            if (last >= partitionCount) {
+                throw new RestException(
+                        404,
+                        "There is no partition " + last + ". The topic has the partitions 0 to "
+                                + (partitionCount - 1));
+            }
+        }
+    }
 
-    private ReadCursor(long topicId, int selection, int turn, long searchedMs, long[] positions) {
+    private ReadCursor(long topicId, int selection, int turn, long searchedMs, long[] positions, int[] leaderEpochs) {
         this.topicId = topicId;
         this.selection = selection;
         this.turn = turn;
         this.searchedMs = searchedMs;
         this.positions = positions;
+        this.leaderEpochs = leaderEpochs;
     }
 
     /** A cursor at offset 0 of the chosen partitions, or else of all. */
     static ReadCursor of(Uuid topicId, int partitionCount, Optional<Span> chosen) {
         Span span = chosen.orElse(new Span(0, partitionCount - 1));
-        if (span.last() >= partitionCount) {
-            throw new RestException(
-                    404,
-                    "There is no partition " + span.last() + ". The topic has the partitions 0 to "
-                            + (partitionCount - 1));
-        }
+        span.requireWithin(partitionCount);
+        int count = checked(span.last() - span.first() + 1);
         return new ReadCursor(
                 topicId.getLeastSignificantBits(),
                 chosen.isEmpty() ? ALL : span.first(),
                 span.first(),
                 0,
-                new long[checked(span.last() - span.first() + 1)]);
+                new long[count],
+                new int[count]);
     }
 
     private static int checked(int partitionCount) {
@@ -91,33 +104,41 @@ final class ReadCursor {
         int turn = ByteUtils.readVarint(bytes);
         long searchedMs = ByteUtils.readVarlong(bytes);
         LongStream.Builder positions = LongStream.builder();
+        IntStream.Builder epochs = IntStream.builder();
         long position = 0;
+        int epoch = 0;
         while (bytes.hasRemaining()) {
             position += ByteUtils.readVarlong(bytes);
             positions.add(position);
+            epoch += ByteUtils.readVarint(bytes);
+            epochs.add(epoch);
         }
         var cursor = new ReadCursor(
-                topicId, selection, turn, searchedMs, positions.build().toArray());
+                topicId,
+                selection,
+                turn,
+                searchedMs,
+                positions.build().toArray(),
+                epochs.build().toArray());
         Preconditions.checkArgument(selection >= ALL && cursor.has(turn) && cursor.positions.length <= PARTITIONS_MAX);
         return cursor;
     }
 
     String text() {
-        ByteBuffer bytes =
-                TokenText.start(KIND, (positions.length + 3) * NUMBER_BYTES_MAX).putLong(topicId);
+        ByteBuffer bytes = TokenText.start(KIND, (2 * positions.length + 3) * NUMBER_BYTES_MAX)
+                .putLong(topicId);
         ByteUtils.writeVarint(selection, bytes);
         ByteUtils.writeVarint(turn, bytes);
         ByteUtils.writeVarlong(searchedMs, bytes);
-        long previous = 0;
-        for (long position : positions) {
-            ByteUtils.writeVarlong(position - previous, bytes);
-            previous = position;
+        for (int i = 0; i < positions.length; i++) {
+            ByteUtils.writeVarlong(positions[i] - (i == 0 ? 0 : positions[i - 1]), bytes);
+            ByteUtils.writeVarint(leaderEpochs[i] - (i == 0 ? 0 : leaderEpochs[i - 1]), bytes);
         }
         return TokenText.encode(bytes);
     }
 
     ReadCursor copy() {
-        return new ReadCursor(topicId, selection, turn, searchedMs, positions.clone());
+        return new ReadCursor(topicId, selection, turn, searchedMs, positions.clone(), leaderEpochs.clone());
     }
 
     /** The same offsets for some of its partitions. */
@@ -128,14 +149,27 @@ final class ReadCursor {
                     "The cursor is for the partitions " + first() + " to " + (end() - 1)
                             + ". Leave out the parameter partition");
         }
-        long[] kept = new long[checked(span.last() - span.first() + 1)];
-        Arrays.setAll(kept, i -> has(span.first() + i) ? positions[span.first() + i - first()] : 0);
-        return new ReadCursor(topicId, span.first(), Math.clamp(turn, span.first(), span.last()), searchedMs, kept);
+        int from = Math.min(span.first() - first(), positions.length);
+        int to = from + checked(span.last() - span.first() + 1);
+        return new ReadCursor(
+                topicId,
+                span.first(),
+                Math.clamp(turn, span.first(), span.last()),
+                searchedMs,
+                Arrays.copyOfRange(positions, from, to),
+                Arrays.copyOfRange(leaderEpochs, from, to));
     }
 
     boolean fits(TopicImage topic) {
         return topicId == topic.id().getLeastSignificantBits()
                 && end() <= topic.partitions().size();
+    }
+
+    /** Whether it fits the topic, and has not been at a newer leader than this metadata names. */
+    boolean isKnownTo(TopicImage topic) {
+        return fits(topic)
+                && inTurn().allMatch(partition -> leaderEpoch(partition)
+                        <= topic.partitions().get(partition).leaderEpoch());
     }
 
     /** Empty if it is for all partitions. */
@@ -147,6 +181,7 @@ final class ReadCursor {
     void growTo(int partitionCount) {
         if (selection == ALL && partitionCount > positions.length) {
             positions = Arrays.copyOf(positions, checked(partitionCount));
+            leaderEpochs = Arrays.copyOf(leaderEpochs, partitionCount);
         }
     }
 
@@ -169,6 +204,15 @@ final class ReadCursor {
 
     void moveTo(int partition, long offset) {
         positions[partition - first()] = (offset << 1) | (isSearched(partition) ? 1 : 0);
+    }
+
+    /** The epoch of the leader that has last confirmed the offset. A later leader finds by it whether the log was truncated (KIP-320). */
+    int leaderEpoch(int partition) {
+        return leaderEpochs[partition - first()];
+    }
+
+    void confirm(int partition, int leaderEpoch) {
+        leaderEpochs[partition - first()] = leaderEpoch;
     }
 
     /** Leaves out the records of each partition that come before the first with this timestamp or a later one. */

@@ -2,6 +2,7 @@ package io.millrace.rest.read;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.millrace.metadata.TopicImage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import org.apache.kafka.common.Uuid;
@@ -27,18 +28,22 @@ final class RecentFetches {
                                     : data.abortedTransactions().size()))
             .build();
 
-    private record Key(Uuid topicId, int partition, long offset) {}
+    private record Key(Uuid topicId, int partition, int leaderEpoch, long offset) {
+        Key(TopicImage topic, int partition, long offset) {
+            this(topic.id(), partition, topic.partitions().get(partition).leaderEpoch(), offset);
+        }
+    }
 
     @Nullable
-    PartitionData find(Uuid topicId, int partition, long offset) {
-        return fetches.getIfPresent(new Key(topicId, partition, offset));
+    PartitionData find(TopicImage topic, int partition, long offset) {
+        return fetches.getIfPresent(new Key(topic, partition, offset));
     }
 
     /** Copies the records, which would otherwise keep their whole response on the heap. */
-    void add(Uuid topicId, long offset, PartitionData data) {
+    void add(TopicImage topic, long offset, PartitionData data) {
         if (data.records() instanceof MemoryRecords records && records.sizeInBytes() > 0) {
             fetches.put(
-                    new Key(topicId, data.partitionIndex(), offset),
+                    new Key(topic, data.partitionIndex(), offset),
                     data.duplicate()
                             .setRecords(
                                     MemoryRecords.readableRecords(ByteBuffer.wrap(Utils.toArray(records.buffer())))));

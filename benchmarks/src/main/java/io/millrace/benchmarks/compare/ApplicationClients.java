@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * Runs a load with Kafka's Java clients over TLS: two producers, and one consumer for each group. Times count from when a record was due, so
  * a pause of the brokers delays all later records (no coordinated omission). Closing throws the first failure of a client.
  */
-final class ApplicationClients implements AutoCloseable {
+public final class ApplicationClients implements AutoCloseable {
     private static final int PRODUCERS = 2;
     private static final int KEYS = 100_000;
 
@@ -44,6 +44,15 @@ final class ApplicationClients implements AutoCloseable {
     private final LongAdder delivered = new LongAdder();
     private final Recorder acknowledgementNanos = new Recorder(3);
     private final Recorder deliveryNanos = new Recorder(3);
+    private final AtomicInteger finishedProducers = new AtomicInteger();
+    private volatile boolean isSending = true;
+    private Observer onAcknowledgement = (_, _, _, _) -> {};
+    private Observer onDelivery = (_, _, _, _) -> {};
+
+    /** Receives single records, on the clients' threads. */
+    public interface Observer {
+        void accept(int partition, long offset, long dueNanos, long nowNanos);
+    }
 
     /** What the clients and brokers did in a period of time. Cores are those of all brokers. */
     record Window(
@@ -57,12 +66,12 @@ final class ApplicationClients implements AutoCloseable {
         return nanos.getValueAtPercentile(99) / 1e6;
     }
 
-    ApplicationClients(ApplicationLoad load, LoadTopic topic, Map<String, Object> connection) {
+    public ApplicationClients(ApplicationLoad load, LoadTopic topic, Map<String, Object> connection) {
         this(load, topic, connection, List.of());
     }
 
     /** @param preparedValues sent in turn instead of an access log. They carry no time, so deliveries are not timed */
-    ApplicationClients(
+    public ApplicationClients(
             ApplicationLoad load, LoadTopic topic, Map<String, Object> connection, List<byte[]> preparedValues) {
         this.preparedValues = preparedValues;
         this.load = load;
@@ -70,8 +79,20 @@ final class ApplicationClients implements AutoCloseable {
         this.connection = connection;
     }
 
+    /** Must be called before {@link #start}. */
+    public void observe(Observer acknowledgements, Observer deliveries) {
+        onAcknowledgement = acknowledgements;
+        onDelivery = deliveries;
+    }
+
+    /** Stops the producers, and waits for their last acknowledgements. The consumers continue. */
+    public void finishSending(ServerProcesses brokers) throws Exception {
+        isSending = false;
+        brokers.await("the last acknowledgements", () -> finishedProducers.get() == PRODUCERS || !threads.isRunning());
+    }
+
     /** Returns when the first record has reached the consumers, or is acknowledged if there are none. */
-    void start(ServerProcesses brokers) throws Exception {
+    public void start(ServerProcesses brokers) throws Exception {
         for (int i = 0; i < load.groups(); i++) {
             String group = topic + "-group-" + i;
             threads.start(() -> consume(group));
@@ -85,7 +106,7 @@ final class ApplicationClients implements AutoCloseable {
     }
 
     /** False after a client has failed. */
-    boolean isRunning() {
+    public boolean isRunning() {
         return threads.isRunning();
     }
 
@@ -147,7 +168,7 @@ final class ApplicationClients implements AutoCloseable {
                 producer.initTransactions();
             }
             long start = System.nanoTime();
-            for (long sent = 0; threads.isRunning() && sendFailure.get() == null; ) {
+            for (long sent = 0; isSending && threads.isRunning() && sendFailure.get() == null; ) {
                 if (perTransaction > 0) {
                     producer.beginTransaction();
                 }
@@ -163,6 +184,7 @@ final class ApplicationClients implements AutoCloseable {
         if (failure != null) {
             throw failure;
         }
+        finishedProducers.incrementAndGet();
     }
 
     /** Returns the time at which a producer's next record is due. */
@@ -186,9 +208,11 @@ final class ApplicationClients implements AutoCloseable {
                 : preparedValues.get((int) (number % preparedValues.size()));
         int bytes = value.length;
         String key = load.records().keyed() ? "customer-" + number % KEYS : null;
-        var _ = producer.send(new ProducerRecord<>(topic, key, value), (_, failure) -> {
+        var _ = producer.send(new ProducerRecord<>(topic, key, value), (written, failure) -> {
             if (failure == null) {
-                acknowledgementNanos.recordValue(System.nanoTime() - dueNanos);
+                long now = System.nanoTime();
+                acknowledgementNanos.recordValue(now - dueNanos);
+                onAcknowledgement.accept(written.partition(), written.offset(), dueNanos, now);
                 acknowledged.increment();
                 threads.moved(bytes);
             } else {
@@ -211,7 +235,11 @@ final class ApplicationClients implements AutoCloseable {
                 var records = consumer.poll(Duration.ofMillis(500));
                 long now = System.nanoTime();
                 if (preparedValues.isEmpty()) {
-                    records.forEach(each -> deliveryNanos.recordValue(now - AccessLog.dueNanos(each.value())));
+                    for (var each : records) {
+                        long due = AccessLog.dueNanos(each.value());
+                        deliveryNanos.recordValue(now - due);
+                        onDelivery.accept(each.partition(), each.offset(), due, now);
+                    }
                 }
                 delivered.add(records.count());
             }

@@ -9,12 +9,12 @@ import java.util.Map;
  * @param recordsPerSecond of both producers together; {@link #UNLIMITED} for as many as the consumers keep up with
  * @param producer settings of the producers
  */
-record ApplicationLoad(
+public record ApplicationLoad(
         String name, int partitions, Records records, int recordsPerSecond, int groups, Map<String, Object> producer) {
     static final int UNLIMITED = 0;
 
     /** @param perTransaction 0 without transactions */
-    record Records(int bytes, boolean keyed, int perTransaction) {}
+    public record Records(int bytes, boolean keyed, int perTransaction) {}
 
     /** The loads at a fixed rate. Three brokers get less, because they share the machine. */
     static List<ApplicationLoad> atFixedRates(int brokers) {
@@ -57,10 +57,5 @@ record ApplicationLoad(
     ApplicationLoad atPercentOfRate(int percent) {
         return new ApplicationLoad(
                 name, partitions, records, Math.ceilDiv(recordsPerSecond * percent, 100), groups, producer);
-    }
-
-    /** The same records, as fast as the brokers take them. */
-    ApplicationLoad withoutConsumers() {
-        return new ApplicationLoad(name, partitions, records, UNLIMITED, 0, producer);
     }
 }

@@ -3,25 +3,14 @@ package io.millrace.benchmarks.compare;
 import static io.millrace.benchmarks.compare.ApplicationClients.p99Ms;
 
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.locks.LockSupport;
-import java.util.stream.IntStream;
-import org.HdrHistogram.Histogram;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.serialization.ByteBufferDeserializer;
 
 /**
  * Puts the loads of applications on Apache Kafka and on Millrace, both with their default settings: TLS, consumer groups and Kafka's Java
  * clients. One cluster runs at a time.
  */
 final class Applications {
-    private static final String OLD_RECORDS = "Services beside a consumer of old records";
-
-    /** The rate at which that consumer reads, at 100 % of the rates. */
-    private static final long OLD_BYTES_PER_SECOND = 40_000_000;
 
     /** The first load also warms up what all loads use, in the brokers and in the clients. */
     private static final int FIRST_WARM_UP_FACTOR = 3;
@@ -54,9 +43,6 @@ final class Applications {
                 }
                 if (Options.selects("loads", ApplicationLoad.smallRecords().name())) {
                     measureHighestRate(cluster, ApplicationLoad.smallRecords());
-                }
-                if (Options.selects("loads", OLD_RECORDS)) {
-                    measureBesideOldRecords(cluster);
                 }
             }
         }
@@ -106,47 +92,5 @@ final class Applications {
                     cluster.name(),
                     1e6 * window.cores() / window.recordsPerSecond());
         });
-    }
-
-    /** The old records last for one and a half measurements, and leave the page cache before each. */
-    private void measureBesideOldRecords(MeasuredCluster cluster) throws Exception {
-        long bytesPerSecond = OLD_BYTES_PER_SECOND * ratePercent / 100;
-        ApplicationLoad filling = ApplicationLoad.fanOut(brokers).withoutConsumers();
-        LoadTopic old = cluster.createTopic(filling.partitions(), Map.of());
-        Map<String, Object> connection = cluster.tlsClient();
-        try (var producers = new ApplicationClients(filling, old, connection)) {
-            producers.start(cluster.processes());
-            producers.awaitAcknowledged(bytesPerSecond * period.toMillis() * 3 / 2000);
-        }
-        run(cluster, ApplicationLoad.services(brokers).atPercentOfRate(ratePercent), clients -> {
-            cluster.processes().evict(old.name());
-            try (var reader = new LoadThreads()) {
-                reader.start(() -> readFromTheStart(old, connection, bytesPerSecond, reader));
-                reader.awaitBytes(1);
-                Histogram nanos = clients.measure(cluster.processes(), period).acknowledgementNanos();
-                results.add(OLD_RECORDS + ": acknowledgement p99, ms", cluster.name(), p99Ms(nanos));
-            }
-        });
-        cluster.deleteTopic(old);
-    }
-
-    static void readFromTheStart(
-            LoadTopic topic, Map<String, Object> connection, long bytesPerSecond, LoadThreads reader) {
-        var settings = new HashMap<>(connection);
-        settings.put("auto.offset.reset", "earliest");
-        try (var consumer = new KafkaConsumer<>(settings, new ByteBufferDeserializer(), new ByteBufferDeserializer())) {
-            consumer.assign(IntStream.range(0, topic.partitions())
-                    .mapToObj(i -> new TopicPartition(topic.name(), i))
-                    .toList());
-            long start = System.nanoTime();
-            long bytes = 0;
-            while (reader.isRunning()) {
-                for (var each : consumer.poll(Duration.ofMillis(100))) {
-                    bytes += each.serializedValueSize();
-                    reader.moved(each.serializedValueSize());
-                }
-                LockSupport.parkNanos(start + (long) (bytes * 1e9 / bytesPerSecond) - System.nanoTime());
-            }
-        }
     }
 }

@@ -13,17 +13,18 @@ import org.apache.kafka.common.Uuid;
  * Configures brokers of Apache Kafka or of one version of Millrace, and returns the commands that start them. Every benchmark starts its brokers so.
  *
  * @param name the column in a table of results
- * @param root a built clone
+ * @param root a built clone, or an unpacked release of Millrace
  * @param tls whether each broker also has a listener with TLS, which the other brokers use. It asks clients for a certificate
  * @param furtherSettings lines of a properties file
  */
-record BrokerProgram(String name, Path root, boolean tls, String furtherSettings) {
+public record BrokerProgram(String name, Path root, boolean tls, String furtherSettings) {
     /** Ports that a cluster of up to five may use: for each broker one without TLS, one for Kafka's controller, and one with TLS. */
     static final int PORTS = 15;
 
     private static final int CONTROLLER_PORT_DISTANCE = 5;
     private static final int TLS_PORT_DISTANCE = 10;
     private static final String KAFKA = "Kafka";
+    private static final String KAFKA_STORE_JARS = "benchmarks/target/kafka-tiered";
     private static final String MILLRACE = "Millrace";
 
     /** One broker of a cluster whose ports follow each other. */
@@ -50,7 +51,7 @@ record BrokerProgram(String name, Path root, boolean tls, String furtherSettings
     }
 
     /** Returns the programs that --servers and --baseline select. */
-    static List<BrokerProgram> selected() {
+    public static List<BrokerProgram> selected() {
         var all = new ArrayList<>(List.of(new BrokerProgram(KAFKA, Options.path("clone"), false), millrace(false)));
         if (Options.isGiven("baseline")) {
             all.add(new BrokerProgram("Baseline", Options.path("baseline"), false));
@@ -71,15 +72,33 @@ record BrokerProgram(String name, Path root, boolean tls, String furtherSettings
                         .toList());
     }
 
-    BrokerProgram withTls() {
+    public BrokerProgram withTls() {
         return new BrokerProgram(name, root, true, furtherSettings);
     }
 
-    BrokerProgram with(String settings) {
+    public BrokerProgram with(String settings) {
         return new BrokerProgram(name, root, tls, furtherSettings + settings);
     }
 
-    boolean isKafka() {
+    /** Kafka needs the plug-in that 'benchmarks/run tiered' downloads. */
+    public boolean supportsTieredStorage() {
+        return !isKafka() || Files.isDirectory(root.resolve(KAFKA_STORE_JARS));
+    }
+
+    /** Adds tiered storage in a directory to Kafka. */
+    public BrokerProgram withKafkaStore(Path store, int brokers) {
+        return with("""
+            remote.log.storage.system.enable=true
+            remote.log.storage.manager.class.name=org.apache.kafka.server.log.remote.storage.LocalTieredStorage
+            remote.log.storage.manager.class.path=%s/*
+            remote.log.metadata.manager.listener.name=PLAINTEXT
+            rlmm.config.remote.log.metadata.topic.replication.factor=%d
+            rlmm.config.remote.log.metadata.topic.min.isr=1
+            rsm.config.dir=%s
+            """.formatted(root.resolve(KAFKA_STORE_JARS), brokers, store));
+    }
+
+    public boolean isKafka() {
         return name.equals(KAFKA);
     }
 
@@ -89,7 +108,8 @@ record BrokerProgram(String name, Path root, boolean tls, String furtherSettings
     }
 
     private List<String> millraceCommand(Place place) throws IOException, InterruptedException {
-        var command = new ArrayList<>(List.of(root.resolve("millrace").toString(), "start"));
+        Path launcher = root.resolve(Files.exists(root.resolve("millrace")) ? "millrace" : "bin/millrace");
+        var command = new ArrayList<>(List.of(launcher.toString(), "start"));
         command.addAll(List.of("--data", place.data().toString(), "--listen", listeners(place)));
         var first = new Place(place.directory(), place.firstPort(), 0, place.brokers());
         if (name.equals(MILLRACE)) {
@@ -132,22 +152,24 @@ record BrokerProgram(String name, Path root, boolean tls, String furtherSettings
         String voters = IntStream.range(0, place.brokers())
                 .mapToObj(id -> id + "@127.0.0.1:" + (place.firstPort() + CONTROLLER_PORT_DISTANCE + id))
                 .collect(Collectors.joining(","));
+        boolean isVoter = place.index() < place.brokers();
         String settings = """
-                process.roles=broker,controller
+                process.roles=%s
                 node.id=%d
                 controller.quorum.voters=%s
                 controller.listener.names=CONTROLLER
-                listeners=%s,CONTROLLER://127.0.0.1:%d
+                listeners=%s%s
                 listener.security.protocol.map=SSL:SSL,PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT
                 inter.broker.listener.name=%s
                 log.dirs=%s
                 log.initial.task.delay.ms=100
                 log.segment.delete.delay.ms=100
                 """.formatted(
+                        isVoter ? "broker,controller" : "broker",
                         place.index(),
                         voters,
                         listeners(place),
-                        place.port() + CONTROLLER_PORT_DISTANCE,
+                        isVoter ? ",CONTROLLER://127.0.0.1:" + (place.port() + CONTROLLER_PORT_DISTANCE) : "",
                         tls ? "SSL" : "PLAINTEXT",
                         place.data());
         String oneReplica = """

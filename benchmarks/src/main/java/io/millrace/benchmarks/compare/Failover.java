@@ -1,11 +1,9 @@
 package io.millrace.benchmarks.compare;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.Future;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -15,7 +13,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
-/** Measures how fast a cluster starts, copies a replica and replaces a killed broker. The producer is Kafka's, with its default settings. */
+/** Measures how fast a cluster starts and copies a replica. The producer is Kafka's, with its default settings. */
 final class Failover {
     private static final int COPIED_RECORD_BYTES = 500_000;
 
@@ -41,22 +39,7 @@ final class Failover {
         try (var admin = Admin.create(config);
                 var producer = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer())) {
             results.add("An empty replica is filled, MB/s", cluster.name(), copyMbPerSecond(cluster, admin, producer));
-
-            int other = (controller(admin) + 1) % brokers;
-            results.add(
-                    "A broker is killed: pause of a producer, s",
-                    cluster.name(),
-                    pauseSeconds(cluster, producer, other));
-            cluster.restart(other);
-            results.add(
-                    "The active controller is killed: pause of a producer, s",
-                    cluster.name(),
-                    pauseSeconds(cluster, producer, controller(admin)));
         }
-    }
-
-    private static int controller(Admin admin) throws Exception {
-        return admin.describeMetadataQuorum().quorumInfo().get().leaderId();
     }
 
     /** Moves a partition from the first broker to the last. */
@@ -84,26 +67,5 @@ final class Failover {
                                 .get()
                                 .isEmpty());
         return megabytes * 1e9 / (System.nanoTime() - start);
-    }
-
-    /** Returns the time from the kill until each partition of a topic has acknowledged another record. */
-    private double pauseSeconds(MeasuredCluster cluster, Producer<byte[], byte[]> producer, int killed)
-            throws Exception {
-        LoadTopic topic = cluster.createTopic(2 * brokers, true);
-        writeToEachPartition(producer, topic);
-        cluster.processes().kill(killed);
-        long start = System.nanoTime();
-        writeToEachPartition(producer, topic);
-        return (System.nanoTime() - start) / 1e9;
-    }
-
-    private static void writeToEachPartition(Producer<byte[], byte[]> producer, LoadTopic topic) throws Exception {
-        List<Future<?>> acknowledgements = new ArrayList<>();
-        for (int partition = 0; partition < topic.partitions(); partition++) {
-            acknowledgements.add(producer.send(new ProducerRecord<>(topic.name(), partition, null, new byte[10])));
-        }
-        for (Future<?> acknowledgement : acknowledgements) {
-            acknowledgement.get();
-        }
     }
 }

@@ -8,10 +8,10 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 
 /** The threads of a load, and the bytes that they move. Closing waits for them, and throws the first failure. */
-final class LoadThreads implements AutoCloseable {
+public final class LoadThreads implements AutoCloseable {
     private static final Duration NO_TIME_LIMIT = Duration.ofNanos(Long.MAX_VALUE);
 
-    interface Task {
+    public interface Task {
         void run() throws Exception;
     }
 
@@ -22,7 +22,7 @@ final class LoadThreads implements AutoCloseable {
     private final LongAdder bytes = new LongAdder();
     private volatile boolean running = true;
 
-    void start(Task task) {
+    public void start(Task task) {
         var done = new CompletableFuture<Void>();
         tasks.add(done);
         Thread.ofPlatform().daemon().start(() -> {
@@ -36,12 +36,16 @@ final class LoadThreads implements AutoCloseable {
         });
     }
 
-    boolean isRunning() {
+    public boolean isRunning() {
         return running;
     }
 
     void moved(int count) {
         bytes.add(count);
+    }
+
+    public long movedBytes() {
+        return bytes.sum();
     }
 
     /** Waits until the load has moved so many bytes, or has failed. */

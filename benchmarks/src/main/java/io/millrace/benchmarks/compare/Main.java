@@ -6,9 +6,7 @@ public final class Main {
 
     /** Takes the name of the benchmark. */
     public static void main(String[] args) throws Exception {
-        Runtime.getRuntime()
-                .addShutdownHook(new Thread(
-                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
+        ServerProcesses.killAllAtExit();
         ResultTable results = switch (args[0]) {
             case "applications" -> new Applications().run();
             case "idle-partitions" -> new IdlePartitions().run();

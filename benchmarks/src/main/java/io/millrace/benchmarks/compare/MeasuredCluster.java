@@ -32,7 +32,7 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 
 /** A cluster of Apache Kafka or of Millrace on loopback. Each topic has a replica on every broker, up to three. Used by one thread. */
-final class MeasuredCluster implements AutoCloseable {
+public final class MeasuredCluster implements AutoCloseable {
     private final BrokerProgram program;
     private final int port;
     private final int brokers;
@@ -40,7 +40,7 @@ final class MeasuredCluster implements AutoCloseable {
     private final ServerProcesses processes;
     private int topics;
 
-    MeasuredCluster(BrokerProgram program, int port, int brokers) throws IOException {
+    public MeasuredCluster(BrokerProgram program, int port, int brokers) throws IOException {
         this.program = program;
         this.port = port;
         this.brokers = brokers;
@@ -49,7 +49,7 @@ final class MeasuredCluster implements AutoCloseable {
     }
 
     /** Returns the milliseconds from the start of the processes until a Metadata response names all brokers. */
-    double start() throws Exception {
+    public double start() throws Exception {
         return growTo(brokers);
     }
 
@@ -57,8 +57,7 @@ final class MeasuredCluster implements AutoCloseable {
     double growTo(int count) throws Exception {
         List<List<String>> commands = new ArrayList<>();
         for (int i = processes.count(); i < count; i++) {
-            requireFree(port + i);
-            commands.add(program.command(place(i)));
+            commands.add(prepare(i));
         }
         long start = System.nanoTime();
         for (List<String> command : commands) {
@@ -68,6 +67,12 @@ final class MeasuredCluster implements AutoCloseable {
             }
         }
         return (System.nanoTime() - start) / 1e6;
+    }
+
+    /** Configures a new broker, and returns the command that starts it. */
+    public List<String> prepare(int broker) throws IOException, InterruptedException {
+        requireFree(port + broker);
+        return program.command(place(broker));
     }
 
     /** Starts a killed broker again, and waits until it serves. */
@@ -96,14 +101,14 @@ final class MeasuredCluster implements AutoCloseable {
         return new BrokerProgram.Place(processes.directory(), port, broker, brokers);
     }
 
-    String bootstrapServers() {
+    public String bootstrapServers() {
         return IntStream.range(0, brokers)
                 .mapToObj(i -> "127.0.0.1:" + (port + i))
                 .collect(Collectors.joining(","));
     }
 
     /** The settings of a client that connects over TLS, with a certificate. */
-    Map<String, Object> tlsClient() throws IOException, InterruptedException {
+    public Map<String, Object> tlsClient() throws IOException, InterruptedException {
         var settings = new HashMap<String, Object>(
                 LoopbackCertificate.in(processes.directory()).settings());
         settings.put("security.protocol", "SSL");
@@ -125,7 +130,7 @@ final class MeasuredCluster implements AutoCloseable {
     }
 
     /** @param durable whether a record is flushed before it is acknowledged */
-    LoadTopic createTopic(int partitions, boolean durable) throws Exception {
+    public LoadTopic createTopic(int partitions, boolean durable) throws Exception {
         if (program.isKafka()) {
             return createTopic(partitions, durable ? Map.of("flush.messages", "1") : Map.of());
         }
@@ -133,7 +138,7 @@ final class MeasuredCluster implements AutoCloseable {
     }
 
     /** Without settings, Millrace flushes a record before it acknowledges it, and Kafka does not. */
-    LoadTopic createTopic(int partitions, Map<String, String> settings) throws Exception {
+    public LoadTopic createTopic(int partitions, Map<String, String> settings) throws Exception {
         var topic = new CreatableTopic()
                 .setName("load" + ++topics + "x")
                 .setNumPartitions(partitions)
@@ -224,7 +229,7 @@ final class MeasuredCluster implements AutoCloseable {
         return program.name();
     }
 
-    ServerProcesses processes() {
+    public ServerProcesses processes() {
         return processes;
     }
 

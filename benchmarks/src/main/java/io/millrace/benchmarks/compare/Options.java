@@ -6,7 +6,7 @@ import java.util.Objects;
 import java.util.regex.Pattern;
 
 /** Reads the options of benchmarks/run. The script has their defaults, and passes all values as system properties. */
-final class Options {
+public final class Options {
     private Options() {}
 
     static String text(String option) {
@@ -15,15 +15,15 @@ final class Options {
                 "--" + option + " is not set. Start this program with benchmarks/run");
     }
 
-    static boolean isGiven(String option) {
+    public static boolean isGiven(String option) {
         return !System.getProperty("benchmark." + option, "").isEmpty();
     }
 
-    static Path path(String option) {
+    public static Path path(String option) {
         return Path.of(text(option)).toAbsolutePath();
     }
 
-    static int number(String option) {
+    public static int number(String option) {
         return Integer.parseInt(matching(option, "\\d{1,9}", "a whole number"));
     }
 
@@ -31,18 +31,18 @@ final class Options {
         return Integer.parseInt(matching("brokers", "[13]", "1 or 3"));
     }
 
-    static Duration seconds(String option) {
+    public static Duration seconds(String option) {
         double seconds = Double.parseDouble(matching(option, "\\d+(\\.\\d+)?", "a number of seconds"));
         return Duration.ofMillis(Math.round(seconds * 1000));
     }
 
     /** Returns whether the option's regular expression occurs in a name. */
-    static boolean selects(String option, String name) {
+    public static boolean selects(String option, String name) {
         return Pattern.compile(text(option)).matcher(name).find();
     }
 
     /** Returns the value, if it matches a regular expression. */
-    static String matching(String option, String pattern, String description) {
+    public static String matching(String option, String pattern, String description) {
         String value = text(option);
         if (!value.matches(pattern)) {
             throw new IllegalArgumentException("--" + option + " must be " + description + ", not '" + value + "'");

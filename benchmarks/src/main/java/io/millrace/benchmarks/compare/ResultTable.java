@@ -13,7 +13,7 @@ import java.util.stream.IntStream;
  * Collects the values of all rounds, and prints their medians as a Markdown table. Ratios are taken within each round, because the speed of a
  * shared machine changes between rounds. They are printed as a median with the range of the middle half.
  */
-final class ResultTable {
+public final class ResultTable {
     record Ratio(String column, String toColumn) {}
 
     private final List<String> columns;
@@ -70,7 +70,7 @@ final class ResultTable {
     }
 
     /** Interpolates between the two nearest values. */
-    private static double quantile(List<Double> values, double share) {
+    public static double quantile(List<Double> values, double share) {
         if (values.isEmpty()) {
             return Double.NaN;
         }
@@ -80,7 +80,7 @@ final class ResultTable {
         return below + (rank % 1) * (sorted.get((int) Math.ceil(rank)) - below);
     }
 
-    private static String rounded(double value, int digits) {
+    public static String rounded(double value, int digits) {
         return Double.isFinite(value)
                 ? BigDecimal.valueOf(value).round(new MathContext(digits)).toPlainString()
                 : "";

@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** The processes of one cluster, with a directory that is deleted when they end. */
-final class ServerProcesses implements AutoCloseable {
+public final class ServerProcesses implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
     private static final double SECTOR_BYTES = 512;
 
@@ -27,9 +28,17 @@ final class ServerProcesses implements AutoCloseable {
     private final List<ProcessBuilder> commands = new ArrayList<>();
     private final List<Process> running = new ArrayList<>();
     private final Map<String, String> environment = new HashMap<>();
+    private int started;
 
     ServerProcesses(Path parent, String name) throws IOException {
         directory = Files.createTempDirectory(Files.createDirectories(parent), name);
+    }
+
+    /** Makes sure that no server outlives this JVM. */
+    public static void killAllAtExit() {
+        Runtime.getRuntime()
+                .addShutdownHook(new Thread(
+                        () -> ProcessHandle.current().descendants().forEach(ProcessHandle::destroyForcibly)));
     }
 
     static String jdkTool(String name) {
@@ -55,17 +64,38 @@ final class ServerProcesses implements AutoCloseable {
         environment.put(name, value);
     }
 
-    void start(List<String> command) throws IOException {
+    public void start(List<String> command) throws IOException {
         commands.add(new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        directory.resolve("output").toFile())));
+                .redirectOutput(
+                        ProcessBuilder.Redirect.appendTo(output(started++).toFile())));
         commands.getLast().environment().putAll(environment);
         running.add(commands.getLast().start());
     }
 
+    private Path output(int number) {
+        return directory.resolve("server-" + number + ".log");
+    }
+
+    /** Returns a file for each server, with the output of all its starts. */
+    public List<Path> outputs() {
+        return IntStream.range(0, started).mapToObj(this::output).toList();
+    }
+
+    public boolean isAlive(int index) {
+        return running.get(index).isAlive();
+    }
+
+    /** As {@link #kill}, with SIGTERM. */
+    public void stop(int index) throws IOException, InterruptedException {
+        running.get(index).destroy();
+        if (!running.get(index).waitFor(WAIT_MAX)) {
+            throw gaveUp("the end of server " + index, null);
+        }
+    }
+
     /** Sends SIGKILL, and waits for the end of the process. {@link #await} fails until it is restarted. */
-    void kill(int index) {
+    public void kill(int index) {
         running.get(index).destroyForcibly().onExit().join();
     }
 
@@ -76,11 +106,11 @@ final class ServerProcesses implements AutoCloseable {
         commands.remove(index);
     }
 
-    int count() {
+    public int count() {
         return running.size();
     }
 
-    void restart(int index) throws IOException {
+    public void restart(int index) throws IOException {
         running.set(index, commands.get(index).start());
     }
 
@@ -105,10 +135,11 @@ final class ServerProcesses implements AutoCloseable {
 
     /** Returns the failure of a wait, with the output of the processes. */
     IOException gaveUp(String what, @Nullable IOException cause) throws IOException {
-        return new IOException(
-                "Gave up waiting for " + what + ". The servers' output:\n"
-                        + Files.readString(directory.resolve("output")),
-                cause);
+        var message = new StringBuilder("Gave up waiting for " + what + ".");
+        for (Path output : outputs()) {
+            message.append("\n" + output.getFileName() + ":\n").append(Files.readString(output));
+        }
+        return new IOException(message.toString(), cause);
     }
 
     /** User and system time so far. The kernel's own threads, which write pages back, are not included. */
@@ -158,12 +189,12 @@ final class ServerProcesses implements AutoCloseable {
     }
 
     /** Removes the files of a topic from the page cache. */
-    void evict(String topic) throws IOException, InterruptedException {
+    public void evict(String topic) throws IOException, InterruptedException {
         evict(directory, "*/" + topic + "-*.log");
     }
 
     /** Removes the files below a directory from the page cache, if their paths match a pattern of find. */
-    static void evict(Path below, String pattern) throws IOException, InterruptedException {
+    public static void evict(Path below, String pattern) throws IOException, InterruptedException {
         run("sync");
         run(
                 "find",

@@ -73,22 +73,11 @@ final class Tiered {
                 """.formatted(url, Math.max(64 << 20, topicBytes / 3)));
     }
 
-    private static BrokerProgram withKafkaStore(BrokerProgram program, Path store) {
-        return program.with(PROMPTLY + """
-            remote.log.storage.system.enable=true
-            remote.log.storage.manager.class.name=org.apache.kafka.server.log.remote.storage.LocalTieredStorage
-            remote.log.storage.manager.class.path=%s/*
-            remote.log.metadata.manager.listener.name=PLAINTEXT
-            rlmm.config.remote.log.metadata.topic.replication.factor=1
-            rlmm.config.remote.log.metadata.topic.min.isr=1
-            rsm.config.dir=%s
-            """.formatted(program.root().resolve("benchmarks/target/kafka-tiered"), store));
-    }
-
     private void measureDirectory(BrokerProgram program) throws Exception {
         Path store = newStore();
-        BrokerProgram tiered =
-                program.isKafka() ? withKafkaStore(program, store) : withStore(program, "file://" + store);
+        BrokerProgram tiered = program.isKafka()
+                ? program.with(PROMPTLY).withKafkaStore(store, 1)
+                : withStore(program, "file://" + store);
         try (var cluster = new MeasuredCluster(tiered.withTls(), port, 1)) {
             cluster.start();
             try (var admin = Admin.create(cluster.tlsClient())) {
@@ -296,8 +285,7 @@ final class Tiered {
             throws Exception {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", cluster.bootstrapServers(), "batch.size", 0, "linger.ms", 0);
-        long first = Collections.min(
-                TieredTopic.offsets(admin, topic, OffsetSpec.latest()).values());
+        long first = Collections.min(topic.offsets(admin, OffsetSpec.latest()).values());
         try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
             for (long offset = first; offset < end; offset++) {
                 for (int partition = 0; partition < topic.partitions(); partition++) {
@@ -308,8 +296,8 @@ final class Tiered {
         }
         cluster.processes().await("the uploads of " + topic.name(), () -> {
             Thread.sleep(100);
-            return Collections.min(TieredTopic.offsets(admin, topic, OffsetSpec.earliestLocal())
-                            .values())
+            return Collections.min(
+                            topic.offsets(admin, OffsetSpec.earliestLocal()).values())
                     == end;
         });
     }

@@ -4,8 +4,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.HdrHistogram.Recorder;
 import org.apache.kafka.clients.admin.Admin;
@@ -35,11 +33,8 @@ final class TieredTopic {
             producers.awaitBytes(bytes);
         }
         ServerProcesses.run("sync");
-        this.writtenBytes = admin.describeLogDirs(brokerIds()).allDescriptions().get().values().stream()
-                .flatMap(directories -> directories.values().stream())
-                .flatMap(directory -> directory.replicaInfos().entrySet().stream())
-                .filter(replica -> replica.getKey().topic().equals(topic.name()))
-                .mapToLong(replica -> replica.getValue().size())
+        this.writtenBytes = topic.replicaBytes(admin, brokerIds()).stream()
+                .mapToLong(Long::longValue)
                 .sum();
     }
 
@@ -64,20 +59,11 @@ final class TieredTopic {
         admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), changes))
                 .all()
                 .get();
-        Map<TopicPartition, Long> ends = offsets(admin, topic, OffsetSpec.latest());
+        Map<TopicPartition, Long> ends = topic.offsets(admin, OffsetSpec.latest());
         cluster.processes().await("the uploads of " + topic.name(), () -> {
             Thread.sleep(100); // more requests would load the broker
-            return offsets(admin, topic, OffsetSpec.earliestLocal()).equals(ends);
+            return topic.offsets(admin, OffsetSpec.earliestLocal()).equals(ends);
         });
-    }
-
-    static Map<TopicPartition, Long> offsets(Admin admin, LoadTopic topic, OffsetSpec spec) throws Exception {
-        Map<TopicPartition, OffsetSpec> asked = IntStream.range(0, topic.partitions())
-                .boxed()
-                .collect(Collectors.toMap(index -> new TopicPartition(topic.name(), index), _ -> spec));
-        return admin.listOffsets(asked).all().get().entrySet().stream()
-                .collect(Collectors.toMap(
-                        Map.Entry::getKey, each -> each.getValue().offset()));
     }
 
     /** Reads all records with plain fetches, which cost the client little. */
@@ -101,7 +87,7 @@ final class TieredTopic {
         long bytes = writtenBytes * 9 / 10;
         long start = System.nanoTime();
         try (var reader = new LoadThreads()) {
-            reader.start(() -> Applications.readFromTheStart(topic, connection, bytesPerSecond, reader));
+            reader.start(() -> topic.readFromTheStart(connection, bytesPerSecond, reader));
             reader.awaitBytes(bytes);
             return bytes * 1e3 / (System.nanoTime() - start);
         }

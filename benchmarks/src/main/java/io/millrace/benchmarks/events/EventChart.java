@@ -50,7 +50,7 @@ final class EventChart {
             <svg xmlns='http://www.w3.org/2000/svg' viewBox='0 0 900 310' role='img' font-family='Helvetica,Arial,sans-serif' font-size='12'>
             <title>%s</title>
             <rect width='900' height='310' rx='6' fill='#fff'/>
-            <text x='%s' y='23' font-size='14' font-weight='bold' fill='%s'>%s</text>
+            <text x='%s' y='23' font-size='14' fill='%s'>%s</text>
             """.formatted(title, LEFT, TEXT_COLOUR, title));
         for (int i = 0; i < runs.size(); i++) {
             int x = RIGHT - LEGEND_WIDTH * (runs.size() - i);

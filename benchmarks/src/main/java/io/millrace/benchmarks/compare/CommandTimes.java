@@ -7,32 +7,37 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
-/** Measures produce and consume beside kcat and jq, with lines of JSON. All use the same broker, and their output is checked. */
+/** Measures produce and consume beside kcat, jq and {@link BareClient}, with lines of JSON. All use the same broker, and their output is checked. */
 final class CommandTimes {
     private static final String MILLRACE = "Millrace";
     private static final String PEER = "kcat, jq";
+    private static final String BARE = "Bare Java client";
     private static final int LINES_PER_ERROR = 100;
 
     /** Lines for bash, which has the variables PROGRAM, BROKER and TOPIC. */
-    private record Step(String row, String millrace, String peer, String expectedOutput) {}
+    private record Step(String row, String millrace, String peer, String expectedOutput, boolean hasBareLoop) {}
 
     private static final List<Step> STEPS = List.of(
             new Step(
                     "produce",
                     "\"$PROGRAM\" produce $TOPIC -b $BROKER --timeout 60 --file all",
                     "kcat -P -b $BROKER -t $TOPIC -X enable.idempotence=true -l all",
-                    "none"),
+                    "none",
+                    true),
             new Step(
                     "consume",
                     "\"$PROGRAM\" consume $TOPIC -b $BROKER --timeout 60 --until-end",
                     "kcat -C -b $BROKER -t $TOPIC -e",
-                    "all"),
+                    "all",
+                    true),
             new Step(
                     "consume with a filter",
                     "\"$PROGRAM\" consume $TOPIC -b $BROKER --timeout 60 --until-end --where 'value.level == \"ERROR\"'",
                     "kcat -C -b $BROKER -t $TOPIC -e | jq -c 'select(.level == \"ERROR\")'",
-                    "errors"));
+                    "errors",
+                    false));
 
     private final Path directory = Options.path("data");
     private final Map<String, String> programs = new LinkedHashMap<>();
@@ -40,7 +45,9 @@ final class CommandTimes {
 
     CommandTimes() {
         programs.put(PEER, "");
-        programs.put(MILLRACE, Options.path("clone").resolve("millrace").toString());
+        String launcher = Options.path("clone").resolve("millrace").toString();
+        programs.put(BARE, launcher);
+        programs.put(MILLRACE, launcher);
         if (Options.isGiven("program")) {
             programs.put("Baseline", Options.path("program").toString());
         }
@@ -62,6 +69,9 @@ final class CommandTimes {
                 for (String column : programs.keySet()) {
                     LoadTopic topic = cluster.createTopic(1, true);
                     for (Step step : STEPS) {
+                        if (column.equals(BARE) && !step.hasBareLoop()) {
+                            continue;
+                        }
                         double[] seconds = time(step, column, cluster, topic);
                         results.add(step.row() + ": s", column, seconds[0]);
                         results.add(step.row() + ": CPU-s", column, seconds[1] + seconds[2]);
@@ -89,10 +99,36 @@ final class CommandTimes {
         }
     }
 
+    /**
+     * Returns JVM options that make the launcher start {@link BareClient} in place of the command. Both then have the same compiler,
+     * collector and AOT cache. The cache requires the jars in the launcher's order.
+     */
+    private String bareClientOptions(Step step) throws IOException {
+        Path clone = Options.path("clone").toRealPath();
+        try (var files = Files.list(clone.resolve("packages/distribution/target/millrace/lib"))) {
+            String jars = files.map(Path::toString)
+                    .filter(name -> name.endsWith(".jar"))
+                    .sorted()
+                    .collect(Collectors.joining(":"));
+            Files.writeString(
+                    directory.resolve("classpath"),
+                    "-cp \"" + jars + ':' + clone.resolve("benchmarks/target/classes") + '"');
+        }
+        int lines = Options.number("lines");
+        long valueBytes = Files.size(directory.resolve("all")) / lines - 1;
+        return "@classpath " + BareClient.class.getName() + ' ' + step.row() + " $BROKER $TOPIC " + lines + ' '
+                + valueBytes;
+    }
+
     /** Returns the elapsed, user and system seconds. */
     private double[] time(Step step, String column, MeasuredCluster cluster, LoadTopic topic)
             throws IOException, InterruptedException {
-        String command = column.equals(PEER) ? step.peer() : step.millrace();
+        String command = switch (column) {
+            case PEER -> step.peer();
+            case BARE ->
+                "MILLRACE_JAVA_OPTS=\"$MILLRACE_JAVA_OPTS " + bareClientOptions(step) + "\" " + step.millrace();
+            default -> step.millrace();
+        };
         String printed = ServerProcesses.run(
                 "env",
                 "--chdir=" + directory,
@@ -107,7 +143,7 @@ final class CommandTimes {
                 "-c",
                 "time " + command + " >output");
         Path output = directory.resolve("output");
-        if (Files.mismatch(output, directory.resolve(step.expectedOutput())) >= 0) {
+        if (Files.mismatch(output, directory.resolve(column.equals(BARE) ? "none" : step.expectedOutput())) >= 0) {
             throw new IOException(column + " has printed other records than expected: " + command);
         }
         Files.delete(output);

@@ -23,6 +23,10 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +35,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProduceRun {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+
+    /**
+     * The most that waits for an acknowledgement. The producer's own buffer has to fit the largest record. If that were filled, records
+     * would expire in it behind a slow link or disk, and the garbage collector would copy them again and again.
+     */
+    private static final int BACKLOG_BYTES_MAX = 4 << 20;
+
+    /** Counts for the objects that the producer keeps with each record. */
+    private static final int RECORD_OVERHEAD_BYTES = 100;
 
     private final String topic;
     private final boolean json;
@@ -43,6 +56,7 @@ final class ProduceRun {
 
     private long records;
     private long bytes;
+    private long backlogBytes;
     private volatile @Nullable CliException failure;
     private volatile boolean interrupted;
     private boolean summaryPrinted;
@@ -172,27 +186,42 @@ final class ProduceRun {
 
     private void send(Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, InputPlace place) {
         int size = size(next.key()) + size(next.value());
-        setBlocked(place);
+        int weight = size + size(next.headers()) + RECORD_OVERHEAD_BYTES;
+        startSend(place, weight);
         try {
-            var _ = producer.send(next, (metadata, error) -> complete(metadata, error, place, size));
+            var _ = producer.send(next, (metadata, error) -> complete(metadata, error, place, size, weight));
         } catch (RuntimeException e) {
             fail(interrupted ? stoppedBeforeResponse(place) : explain(e, place));
             var _ = Thread.interrupted(); // clears the interrupt, which was meant for this call only
         }
-        setBlocked(null);
+        if (endSend() > BACKLOG_BYTES_MAX) {
+            flush(producer);
+        }
     }
 
-    private synchronized void setBlocked(@Nullable InputPlace place) {
+    private synchronized void startSend(InputPlace place, int weight) {
         blocked = place;
+        backlogBytes += weight;
+    }
+
+    /** Returns the bytes of the backlog. */
+    private synchronized long endSend() {
+        blocked = null;
+        return backlogBytes;
     }
 
     private synchronized void complete(
-            @Nullable RecordMetadata metadata, @Nullable Exception error, InputPlace place, int size) {
-        if (place.equals(blocked)) {
+            @Nullable RecordMetadata metadata, @Nullable Exception error, InputPlace place, int size, int weight) {
+        backlogBytes -= weight;
+        boolean wasAccepted = !place.equals(blocked);
+        if (!wasAccepted) {
             blocked = null;
         }
         if (error != null || metadata == null) {
-            fail(explain(error == null ? new IllegalStateException("no metadata") : error, place));
+            Exception cause = error == null ? new IllegalStateException("no metadata") : error;
+            if (failure == null) {
+                failure = wasAccepted && !isRefusal(cause) ? unacknowledged(cause, place) : explain(cause, place);
+            }
             return;
         }
         records++;
@@ -205,6 +234,20 @@ final class ProduceRun {
         if (failure == null) {
             failure = cause;
         }
+    }
+
+    /** After a timeout, a lost connection or a forced close, the broker may have the record. */
+    private static boolean isRefusal(Exception error) {
+        return error instanceof ApiException && !(error instanceof RetriableException);
+    }
+
+    private static CliException unacknowledged(Exception error, InputPlace place) {
+        CliException explained = CommandErrors.explain(error);
+        return new CliException(
+                explained.exitCode(),
+                place.subject() + " was not acknowledged, so it and later records may or may not be in the topic: "
+                        + explained.getMessage(),
+                error);
     }
 
     private static CliException stoppedBeforeResponse(InputPlace place) {
@@ -259,6 +302,14 @@ final class ProduceRun {
                 partitions,
                 "complete",
                 failure == null);
+    }
+
+    private static int size(Headers headers) {
+        int size = 0;
+        for (Header header : headers) {
+            size += header.key().length() + size(header.value());
+        }
+        return size;
     }
 
     private static int size(byte @Nullable [] bytes) {

@@ -1,0 +1,65 @@
+package io.millrace.cli.record;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.input.LineReader;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
+import org.apache.kafka.clients.producer.MockProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.Test;
+
+class ProduceRunTest {
+    private final PrintWriter ignored = new PrintWriter(Writer.nullWriter());
+    private final ProduceRun run = new ProduceRun("t", false, ignored, ignored);
+    private int flushes;
+
+    /** Responds only while the command waits. */
+    private final MockProducer<byte[], byte[]> producer =
+            new MockProducer<>(false, null, new ByteArraySerializer(), new ByteArraySerializer()) {
+                @Override
+                public synchronized void flush() {
+                    flushes++;
+                    beforeFlush.run();
+                    super.flush();
+                }
+            };
+
+    private Runnable beforeFlush = () -> {};
+
+    private void send(String lines) throws IOException {
+        var reader = new LineReader(new ByteArrayInputStream(lines.getBytes(UTF_8)), Integer.MAX_VALUE);
+        run.sendAll(producer, reader, line -> new ProducerRecord<>("t", line), ProduceInput.open(null));
+    }
+
+    @Test
+    void waitsForASlowBrokerAfterEachFourMegabytes() throws IOException {
+        send(("x".repeat(100_000) + '\n').repeat(100));
+
+        assertThat(flushes).isEqualTo(3);
+        assertThat(producer.history()).hasSize(100);
+        assertThat(run.failure()).isNull();
+    }
+
+    @Test
+    void reportsAnUnknownOutcomeAfterATimeout() throws IOException {
+        beforeFlush = () -> producer.errorNext(new TimeoutException("expired"));
+        send("a\n");
+
+        assertThat(run.failure()).hasMessageContainingAll("Line 1 was not acknowledged", "may or may not");
+    }
+
+    @Test
+    void reportsARefusedRecordAsNotWritten() throws IOException {
+        beforeFlush = () -> producer.errorNext(new RecordTooLargeException("too large"));
+        send("a\n");
+
+        assertThat(run.failure()).hasMessageContaining("Line 1 was not written");
+    }
+}

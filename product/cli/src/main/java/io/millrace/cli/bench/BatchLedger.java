@@ -70,9 +70,10 @@ final class BatchLedger {
         return true;
     }
 
-    /** Whether all acknowledged batches have been read, and all others up to an offset. */
+    /** Whether all batches have been read. The end offset is that of the log after the last acknowledgement. */
     boolean isReadTo(long endOffset) {
-        return position >= Math.max(endOffset, acknowledgedEnd);
+        require(endOffset >= acknowledgedEnd, endOffset, "the log ends before its acknowledged records");
+        return position >= endOffset;
     }
 
     private void require(boolean condition, long offset, String problem) {

@@ -14,7 +14,6 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ConfigEntry;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
@@ -34,11 +33,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 record BenchTopic(Admin admin, String name, Duration failoverTimeout) {
     static String randomName() {
         return "millrace-bench-" + UUID.randomUUID();
-    }
-
-    static BenchTopic create(Admin admin, NewTopic topic, Duration failoverTimeout) {
-        AdminCommand.await(admin.createTopics(List.of(topic)).all());
-        return new BenchTopic(admin, topic.name(), failoverTimeout);
     }
 
     List<TopicPartitionInfo> partitions() {

@@ -5,7 +5,7 @@ import org.HdrHistogram.Histogram;
 
 /** The likely reason why a measured rate was not higher. */
 enum Bottleneck {
-    QUOTA("A quota was the limit. See 'millrace quota list'."),
+    QUOTA("A quota was the limit, and may allow less than this burst. See 'millrace quota list'."),
     UNKNOWN("The run was too short to tell whether the client was the limit."),
     CLIENT_CPU("The client's CPU was the limit. Raise --batch-size, or use more machines."),
     CLIENT_THREAD("One thread of the client was the limit. Raise --connections and --partitions."),

@@ -1,5 +1,6 @@
 package io.millrace.cli.bench;
 
+import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
@@ -9,9 +10,12 @@ import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.command.Terminal;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicExistsException;
 import picocli.CommandLine.Mixin;
 
 /** A command that puts load on a cluster. It deletes its topic at the end, also after a failure, Ctrl-C or SIGTERM. */
@@ -40,6 +44,8 @@ abstract class LoadCommand extends ResultCommand {
                 var signal = new StopSignal(failoverTimeout().multipliedBy(FAILOVERS_PER_STOP))) {
             signal.onSignal(this::stop);
             try {
+                // Fails before there is anything to clean up, if the cluster does not respond at all.
+                var _ = AdminCommand.await(admin.describeCluster().nodes());
                 run(admin);
                 return ExitCode.DONE;
             } catch (RuntimeException e) {
@@ -67,17 +73,27 @@ abstract class LoadCommand extends ResultCommand {
     }
 
     final void withTopic(Admin admin, NewTopic wanted, Consumer<BenchTopic> measurement) {
-        BenchTopic topic = BenchTopic.create(admin, wanted, failoverTimeout());
+        var topic = new BenchTopic(admin, wanted.name(), failoverTimeout());
+        try {
+            AdminCommand.await(admin.createTopics(List.of(wanted)).all());
+        } catch (TimeoutException | TopicExistsException e) {
+            deleteAfterFailure(topic); // the request or its first attempt may have succeeded
+            throw e;
+        }
         try {
             measurement.accept(topic);
         } catch (RuntimeException | OutOfMemoryError e) {
-            try {
-                topic.delete();
-            } catch (CliException notDeleted) {
-                warn(String.valueOf(notDeleted.getMessage()));
-            }
+            deleteAfterFailure(topic);
             throw e;
         }
         topic.delete();
+    }
+
+    private void deleteAfterFailure(BenchTopic topic) {
+        try {
+            topic.delete();
+        } catch (CliException notDeleted) {
+            warn(String.valueOf(notDeleted.getMessage()));
+        }
     }
 }

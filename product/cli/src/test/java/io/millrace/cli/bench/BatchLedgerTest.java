@@ -18,12 +18,20 @@ class BatchLedgerTest {
         ledger.read(0, 10, 111, true);
         ledger.acknowledged(0, 111);
         ledger.acknowledged(10, 222);
-        assertThat(ledger.isReadTo(10)).as("the broker names too low an end").isFalse();
+        assertThat(ledger.isReadTo(20)).isFalse();
 
         assertThat(ledger.read(0, 10, 111, true)).isFalse();
         assertThat(ledger.read(10, 10, 222, true)).isTrue();
         assertThat(ledger.isReadTo(20)).isTrue();
         assertThat(ledger.isReadTo(21)).isFalse();
+    }
+
+    @Test
+    void findsBatchesThatWereLostAfterTheyWereRead() {
+        ledger.acknowledged(0, 111);
+        ledger.read(0, 10, 111, true);
+
+        assertThatThrownBy(() -> ledger.isReadTo(0)).hasMessageContaining("the log ends before");
     }
 
     @Test

@@ -35,7 +35,7 @@ final class FieldColumns {
     private static final int SAMPLED_RECORDS = 20;
     private static final Pattern PLAIN_NAME = Pattern.compile("[A-Za-z_]\\w*");
     private static final Pattern LIST_ITEM = Pattern.compile("(?:\"[^\"]*+\"|[^,\\s])++");
-    private static final Pattern NAME = Pattern.compile("(?:\"[^\"]*+\")++|[^.\"]++");
+    private static final Pattern NAME = Pattern.compile("(?:\"[^\"]*+\")++|[^.\"\\[]++");
     private static final Pattern PATH = Pattern.compile("(key|value|headers)(\\.(" + NAME + "))++");
 
     private final RecordDecoding decoding;
@@ -63,8 +63,9 @@ final class FieldColumns {
 
     private static String normalized(String path) {
         if (path.length() > PATH_LENGTH_MAX || !PATH.matcher(path).matches()) {
-            throw new IllegalArgumentException("Invalid column " + path
-                    + ". Name a field of key, value or headers, such as value.level or value.\"service.name\"");
+            throw new IllegalArgumentException(
+                    "Invalid column " + path
+                            + ". Name a field of key, value or headers, such as value.level or value.\"service.name\". Lists are shown whole");
         }
         return NAME.matcher(path)
                 .results()

@@ -11,6 +11,8 @@ const SQL_OF_CEL = new Map(Object.entries({
 const FUNCTIONS = new Map(Object.entries({
   '.contains(': 'contains(', '.startsWith(': 'starts_with(', '.endsWith(': 'ends_with(', '.matches(': 'regexp_matches(',
 }));
+/** In CEL, null differs from every text. Fields cannot be compared like these variables, because an absent one does not match. */
+const NULLABLE = /^(key|value)(Text)?$/;
 const UNCHANGED = /^(key|value|keyText|valueText|headers|partition|true|false|\.[A-Za-z_]\w*|\d[\d.]*|[()\]])$/;
 
 /** @param {string} text */
@@ -29,6 +31,9 @@ function condition(filter) {
   const parts = tokens.map((token, index, all) => {
     if (/^["']./.test(token)) return /^["']/.test(all[index + 1]) ? undefined : literal(token.slice(1, -1));
     if (UNCHANGED.test(token) || (token === '[' && /^["']/.test(all[index + 1])) || (token === '-' && /^\d/.test(all[index + 1]))) return token;
+    const comparesNullable = NULLABLE.test(all[index - 1]) || (NULLABLE.test(all[index + 1]) && !/^[.[]/.test(all[index + 2]));
+    if (comparesNullable && token === '!=') return ' IS DISTINCT FROM ';
+    if (comparesNullable && token === '==' && all.includes('!')) return ' IS NOT DISTINCT FROM ';
     return SQL_OF_CEL.get(token.replace(/\s/g, ''));
   });
   // A method of a field becomes a function with the field as its first argument.
@@ -90,6 +95,8 @@ export function showCommands(search, columns) {
     section('All matching records', consume(search)),
     search.text && note('--contains searches only values, and tells upper from lower case.'),
     query ? section('SQL', query) : note('This filter cannot be written as SQL automatically. Comparisons of fields with text and numbers can.'),
+    query && /<>|NOT \(/.test(query)
+      && note('SQL treats null fields like absent ones, so <> and NOT can select other records than the filter. IS DISTINCT FROM includes both.'),
     query && search.text && note('valueText is not decoded. For Avro and Protobuf, write to_json(value) instead.'),
     note('Add --context or --bootstrap for a broker other than 127.0.0.1:9092.'),
     h('div', { class: 'row' }, button('Close', () => { opened.close(); })));

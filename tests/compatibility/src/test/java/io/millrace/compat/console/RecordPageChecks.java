@@ -171,7 +171,7 @@ abstract class RecordPageChecks {
             for (String name : List.of("it's $HOME", "other")) {
                 var change = new ProducerRecord<>(
                         topic,
-                        "key",
+                        (String) null,
                         "{\"schema\":\"" + "s".repeat(3_000) + "\",\"payload\":{\"row.id\":9007199254740993,\"name\":\""
                                 + name + "\"}}");
                 change.headers().add("trace", new byte[] {'t'});
@@ -179,7 +179,7 @@ abstract class RecordPageChecks {
             }
         }
         browser.open(address + "#/messages/" + topic + "?columns=value.payload.name,headers.trace&text=payload");
-        browser.enter("Filter (CEL)", "value.payload.name.startsWith(\"it's $H\") && offset >= 0");
+        browser.enter("Filter (CEL)", "value.payload.name.startsWith(\"it's $H\") && offset >= 0 && key != 'k'");
         browser.press("Read");
         browser.awaitText("1 found, 2 read");
         browser.enter("Add column", "value.payload.\"row.id\"");
@@ -200,6 +200,10 @@ abstract class RecordPageChecks {
                     .doesNotContain("other");
         }
         browser.press("Close");
+
+        browser.enter("Columns", "value.items[0]");
+        browser.press("Read");
+        browser.awaitText("Invalid column value.items[0]");
     }
 
     private String values() {

@@ -49,6 +49,7 @@ final class PartReader {
     private final RecordDecoding decoding;
     private final Decoding chosen;
     private final Shape shape;
+    private final ScalarCopy.Field namedFields;
     private int widenings;
 
     PartReader(RecordPart part, RecordDecoding decoding, TableUse use) {
@@ -60,6 +61,7 @@ final class PartReader {
         use.paths().stream()
                 .filter(path -> path.getFirst().equals(part.label()))
                 .forEach(path -> shape.use(path.subList(1, path.size())));
+        this.namedFields = new ScalarCopy.Field(shape);
     }
 
     RecordPart part() {
@@ -99,7 +101,11 @@ final class PartReader {
             boolean isPlainJson = (chosen == Decoding.AUTO || chosen == Decoding.JSON)
                     && startsObject(bytes)
                     && part.idHeader(record.headers()) == null;
-            return isPlainJson ? copy(bytes, DeclaredType.NONE, record) : decode(bytes, record);
+            if (!isPlainJson) {
+                return decode(bytes, record);
+            }
+            String scalars = ScalarCopy.copy(bytes, namedFields);
+            return scalars != null ? scalars : copy(bytes, DeclaredType.NONE, record);
         } catch (JsonProcessingException e) {
             throw new SchemaMismatchException(
                     "It is not valid JSON: "

@@ -25,6 +25,9 @@ import picocli.CommandLine.Option;
 
 /** Selects the offsets that a query reads. */
 final class RangeOptions {
+    /** A poll by itself costs as much as 500 small records. */
+    private static final int POLL_RECORDS = 2048;
+
     @Option(
             names = {"-f", "--from"},
             paramLabel = "START",
@@ -46,6 +49,7 @@ final class RangeOptions {
         Map<TableUse, RecordSource> sources = new HashMap<>();
         if (!query.tables().isEmpty()) {
             Map<String, Object> config = consumerConfig(client);
+            config.putIfAbsent(ConsumerConfig.MAX_POLL_RECORDS_CONFIG, POLL_RECORDS);
             var search = new TimeSearch(config, client.timeoutMs());
             try (var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
                 List<TopicPartition> all = query.topics().stream()

@@ -30,7 +30,7 @@ public final class CsvGuesses {
 
     private CsvGuesses() {}
 
-    /** Examines only regular files, because a pipe can be read only once. */
+    /** Examines only regular files, and no patterns of names. */
     public static List<String> warnings(Engine engine, Query query) {
         List<String> warnings = new ArrayList<>();
         for (String name : new LinkedHashSet<>(query.tree().findValuesAsText("table_name"))) {

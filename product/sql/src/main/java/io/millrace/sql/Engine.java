@@ -38,6 +38,7 @@ public final class Engine implements AutoCloseable {
 
     private static final String REPEAT = "CREATE OR REPLACE TEMP TABLE \"the repetition\" AS ";
 
+    private final long memoryBytes;
     private final Connection connection;
     private final @Nullable SpillDirectory spill;
     private final AtomicReference<@Nullable Statement> running = new AtomicReference<>();
@@ -51,6 +52,7 @@ public final class Engine implements AutoCloseable {
 
     /** @param temporaryDirectory if it is not writable, queries have to fit into memory */
     public Engine(long memoryBytes, Path temporaryDirectory) {
+        this.memoryBytes = memoryBytes;
         var settings = new Properties();
         settings.setProperty("autoinstall_known_extensions", "false");
         settings.setProperty("autoload_known_extensions", "false");
@@ -77,6 +79,10 @@ public final class Engine implements AutoCloseable {
         }
         execute("SET temp_directory = "
                 + SqlText.literal(spill == null ? "" : spill.path().toString()));
+    }
+
+    long memoryBytes() {
+        return memoryBytes;
     }
 
     public void execute(String sql) {

@@ -17,15 +17,7 @@ import java.util.regex.Pattern;
 public record Query(String text, JsonNode tree, List<TableUse> tables) {
     /** @throws QueryException if the text is not exactly one SELECT statement */
     public static Query parse(Engine engine, String text) {
-        JsonNode parsed;
-        try {
-            parsed = new JsonMapper()
-                    .readTree(engine.texts("SELECT json_serialize_sql(" + SqlText.literal(text) + ")::VARCHAR")
-                            .getFirst());
-        } catch (JsonProcessingException e) {
-            throw new QueryException(
-                    QueryException.Kind.INVALID, "The query is too complex: " + e.getOriginalMessage(), e);
-        }
+        JsonNode parsed = readTree(engine, "json_serialize_sql(" + SqlText.literal(text) + ')');
         if (parsed.path("error_type").asText().equals("parser")) {
             throw QueryException.invalid(
                     "Invalid query: " + parsed.path("error_message").asText() + '.' + quotingAdvice(text));
@@ -39,7 +31,27 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
                     "The query must be exactly one SELECT, DESCRIBE or SUMMARIZE statement. --output writes its result to a file.");
         }
         JsonNode tree = parsed.path("statements").path(0).path("node");
-        return new Query(text, tree, TableFinder.find(text, tree));
+        var query = new Query(text, tree, TableFinder.find(text, tree));
+        FileTables.refusePipes(query);
+        return query;
+    }
+
+    /** Evaluates an expression that gives a syntax tree or a plan. */
+    static JsonNode readTree(Engine engine, String expression) {
+        try {
+            return new JsonMapper()
+                    .readTree(engine.texts("SELECT " + expression + "::VARCHAR").getFirst());
+        } catch (JsonProcessingException e) {
+            throw new QueryException(
+                    QueryException.Kind.INVALID, "The query is too complex: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /** Turns a changed {@link #tree} into a statement. */
+    public static String print(Engine engine, JsonNode tree) {
+        String statement = "{\"error\":false,\"statements\":[{\"node\":" + tree + "}]}";
+        return engine.texts("SELECT json_deserialize_sql(" + SqlText.literal(statement) + ')')
+                .getFirst();
     }
 
     private static String quotingAdvice(String text) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class TableFinder {
     private static final Set<String> DECODED = Set.of("key", "value", "keytext", "valuetext");
     private static final Pattern TOPIC = Pattern.compile("[\\w.-]+");
-    private static final Pattern FILE = Pattern.compile("(?i).*\\.(csv|tsv|parquet|json|jsonl|ndjson)(\\.(gz|zst))?");
+    static final Pattern FILE = Pattern.compile("(?i).*\\.(csv|tsv|parquet|json|jsonl|ndjson)(\\.(gz|zst))?");
 
     private final byte[] text;
     private final Map<String, TableUse> tables = new LinkedHashMap<>();

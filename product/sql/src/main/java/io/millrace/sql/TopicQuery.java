@@ -28,12 +28,14 @@ public final class TopicQuery {
 
     private final Query query;
     private final List<TopicTable> tables;
+    private final QuotedNumbers quotedNumbers;
     private final AbsentFields absentFields;
     private List<String> addedFields = List.of();
 
     /** @param skipsUndecodable otherwise such a record fails the query */
     public TopicQuery(Engine engine, Query query, RecordDecoding decoding, boolean skipsUndecodable) {
         this.query = query;
+        this.quotedNumbers = new QuotedNumbers(engine, query);
         this.absentFields = new AbsentFields(engine, query);
         int threads = Collections.disjoint(ORDERED, query.tree().findValuesAsText("function_name")) ? THREADS_MAX : 1;
         tables = query.tables().stream()
@@ -94,7 +96,10 @@ public final class TopicQuery {
     private void attempt(Runnable work) {
         try {
             tables.forEach(TopicTable::bind);
-            runWithAbsentFields(work);
+            runWithAbsentFields(() -> {
+                quotedNumbers.requireExact(tables);
+                work.run();
+            });
             tables.forEach(TopicTable::rethrowFailure);
         } finally {
             tables.forEach(TopicTable::closeScans);

@@ -126,12 +126,15 @@ final class TopicTable {
                 + (use.latest() ? latestRecords() : function + "()");
     }
 
-    /** Offsets order the records of one partition. A key is in several if partitions were added. For a window with max, DuckDB would read the topic twice. */
+    /** Offsets order the records of one partition. A key is in several if partitions were added. Values stay out of the window, where DuckDB cannot spill wide rows. */
     private String latestRecords() {
         return """
-            (FROM (FROM (FROM %s() WHERE key_bytes IS NOT NULL
-                QUALIFY lead(record_offset) OVER (PARTITION BY key_bytes, record_partition ORDER BY record_offset) IS NULL)
-              QUALIFY lead(record_partition) OVER (PARTITION BY key_bytes ORDER BY time_ms, record_partition) IS NULL)
+            (WITH keyed AS MATERIALIZED (FROM %s() WHERE key_bytes IS NOT NULL)
+            FROM keyed SEMI JOIN (
+              SELECT record_partition, max(record_offset) AS record_offset FROM keyed GROUP BY key_bytes, record_partition
+              QUALIFY lead(record_partition) OVER (
+                PARTITION BY key_bytes ORDER BY arg_max(time_ms, keyed.record_offset), record_partition) IS NULL)
+              USING (record_partition, record_offset)
             WHERE NOT deleted)""".formatted(function);
     }
 
@@ -173,6 +176,10 @@ final class TopicTable {
 
     void closeScans() {
         scans.forEach(TopicScan::close);
+    }
+
+    String function() {
+        return function;
     }
 
     int threadsMax() {

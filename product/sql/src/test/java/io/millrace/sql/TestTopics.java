@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Topics in memory, and an engine that queries them. */
 final class TestTopics implements AutoCloseable {
-    final Engine engine = new Engine();
+    final Engine engine;
     RecordDecoding decoding = RecordDecoding.WITHOUT_REGISTRY;
     boolean skipsUndecodable;
     List<String> warnings = List.of();
@@ -23,6 +23,11 @@ final class TestTopics implements AutoCloseable {
     private final Map<String, List<ConsumerRecord<byte[], byte[]>>> topics = new HashMap<>();
 
     TestTopics() {
+        this(new Engine());
+    }
+
+    TestTopics(Engine engine) {
+        this.engine = engine;
         engine.execute("SET TimeZone = 'UTC'");
     }
 

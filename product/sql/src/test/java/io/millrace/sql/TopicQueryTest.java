@@ -55,6 +55,42 @@ class TopicQueryTest {
     }
 
     @Test
+    void refusesQuotedNumbersThatWouldBeRounded(@TempDir Path directory) throws IOException {
+        topics.values("u", "{'n':2,'s':'1.5','d':123456789012345678.5}");
+        Path file = Files.writeString(directory.resolve("p.csv"), "id\n2\n");
+        for (String rest : List.of(
+                "WHERE value.n = '1.5'",
+                "WHERE value.n IN (7, '15e-1')",
+                "WHERE value.d > '0.25'",
+                ", latest.u l, unnest([l.value.n]) x(i) WHERE i = '1.5'",
+                "WHERE value.n BETWEEN '2.4' AND 3",
+                "HAVING sum(value.n) > '1.5'",
+                "WHERE CASE value.n WHEN '1.5' THEN true END",
+                "JOIN '" + file + "' ON p.id = '1.5'",
+                ", read_csv('" + file + "') f(x) WHERE f.x = 2 AND value.n = '1.5'")) {
+            expectFailure("SELECT count(*) FROM u " + rest, "would be rounded", "without quotes");
+        }
+        expect(
+                "SELECT value.s = '1.5', value.n = '2.0', value.d > '0.5', '1.6'::INT, CAST('1.6' AS INT) FROM u",
+                "true,true,true,2,2");
+        fill(3_000);
+        topics.values("t", "{'n':1.4}");
+        expect("SELECT count(*) FROM t WHERE value.n = '1.4'", "1");
+    }
+
+    @Test
+    void refusesFilesThatCanBeReadOnlyOnce() {
+        expectFailure("FROM read_csv('/dev/null')", "/dev/null is a pipe or device");
+    }
+
+    @Test
+    void evaluatesNoConditionOnReplacedRecords() {
+        topics.add("t", 0, 1, "a", utf8("{'n':'none'}"));
+        topics.add("t", 0, 1, "a", utf8("{'n':'2'}"));
+        expect("SELECT key FROM latest.t WHERE value.n::INT > 1", "a");
+    }
+
+    @Test
     void keepsAllDigitsOfLargeNumbers() {
         topics.values(
                 "t",

@@ -13,6 +13,7 @@ import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
 import io.millrace.sql.ResultRows;
+import io.millrace.sql.SlicedSort;
 import io.millrace.sql.TableUse;
 import io.millrace.sql.TopicQuery;
 import io.millrace.sql.WarningKind;
@@ -27,6 +28,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.RetriableException;
@@ -118,7 +120,10 @@ final class QueryRun {
 
     /** Stores the result first, so that a failed or repeated attempt prints nothing. */
     private void print(Function<TableUse, RecordSource> sources) {
-        compute(sources, () -> engine.execute("CREATE OR REPLACE TABLE " + RESULT + " AS FROM " + query.relation()));
+        compute(
+                sources,
+                () -> engine.execute("CREATE OR REPLACE TABLE " + RESULT + " AS FROM " + query.relation()),
+                () -> {});
         if (options.watch && options.output.format() == OutputOptions.Format.TABLE) {
             boolean isTerminal = Optional.ofNullable(System.console())
                     .filter(Console::isTerminal)
@@ -143,14 +148,30 @@ final class QueryRun {
 
     private void write(Function<TableUse, RecordSource> sources, Path file) {
         try (var pending = new PendingFile(file)) {
-            compute(sources, () -> options.output.write(ResultRows.of(engine, query.relation()), pending.path()));
+            Consumer<String> write = relation -> options.output.write(ResultRows.of(engine, relation), pending.path());
+            compute(sources, () -> write.accept(query.relation()), () -> write.accept(RESULT));
             pending.complete();
         } catch (IOException e) {
             throw options.output.cannotWrite(e);
         }
     }
 
-    private void compute(Function<TableUse, RecordSource> sources, Runnable work) {
+    /** @param withStoredResult replaces the work if the rows had to be sorted in slices, into {@link #RESULT} */
+    private void compute(Function<TableUse, RecordSource> sources, Runnable work, Runnable withStoredResult) {
+        try {
+            runWithProgress(sources, work);
+        } catch (QueryException e) {
+            var sort = new SlicedSort(engine, query);
+            if (!sort.mayAvoid(e)) {
+                throw e;
+            }
+            warn("The query has run out of memory. Trying again with a slower sort, which a larger --memory avoids.");
+            runWithProgress(sources, () -> sort.store(RESULT));
+            withStoredResult.run();
+        }
+    }
+
+    private void runWithProgress(Function<TableUse, RecordSource> sources, Runnable work) {
         var progress = new ProgressLine(err, Terminal.isStderrTerminal());
         long startNanos = System.nanoTime();
         Supplier<String> text = () -> String.format(

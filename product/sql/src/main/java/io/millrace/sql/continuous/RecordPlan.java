@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
-import io.millrace.sql.SqlText;
 import io.millrace.sql.TableUse;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -64,11 +63,7 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
         }
         Stream.of("partition", "offset")
                 .forEach(name -> selected.add(column(alias, name).put("alias", PREFIX + name)));
-        String statement = "{\"error\":false,\"statements\":[{\"node\":" + tree + "}]}";
-        Query query = Query.parse(
-                engine,
-                engine.texts("SELECT json_deserialize_sql(" + SqlText.literal(statement) + ')')
-                        .getFirst());
+        Query query = Query.parse(engine, Query.print(engine, tree));
         // DuckDB has printed the names of files like those of topics.
         List<TableUse> tables =
                 query.tables().stream().filter(use -> use.topic().equals(topic)).toList();

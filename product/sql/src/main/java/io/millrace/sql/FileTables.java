@@ -1,0 +1,58 @@
+package io.millrace.sql;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.File;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Examines the tables of a query that are local files. */
+final class FileTables {
+    private FileTables() {}
+
+    /** Each binding of a query reads the start of its files, which would remove these rows from a pipe. */
+    static void refusePipes(Query query) {
+        find(query.tree(), query.topics())
+                .flatMap(
+                        table -> Stream.of("table_name", "text").flatMap(name -> table.findValuesAsText(name).stream()))
+                .map(File::new)
+                .filter(file -> file.exists() && !file.isFile() && !file.isDirectory())
+                .findFirst()
+                .ifPresent(pipe -> {
+                    throw QueryException.invalid(
+                            pipe
+                                    + " is a pipe or device, but a query reads its files more than once. Save the data to a file first.");
+                });
+    }
+
+    /** Creates an empty table with the columns of each file, and returns a text of the query that reads these instead. */
+    static String replaceWithEmptyTables(Engine engine, Query query) {
+        JsonNode tree = query.tree().deepCopy();
+        List<ObjectNode> files = find(tree, query.topics()).toList();
+        for (int i = 0; i < files.size(); i++) {
+            ObjectNode file = files.get(i);
+            String name = SqlText.identifier("the file " + i);
+            var select = (ObjectNode)
+                    Query.parse(engine, "FROM " + name + " AS " + SqlText.identifier(alias(file)) + " LIMIT 0")
+                            .tree();
+            var replacement = (ObjectNode) select.replace("from_table", file);
+            engine.execute("CREATE OR REPLACE TABLE " + name + " AS " + Query.print(engine, select));
+            file.removeAll().setAll(replacement);
+        }
+        return files.isEmpty() ? query.text() : Query.print(engine, tree);
+    }
+
+    /** Without an alias, DuckDB names a table after its function, or after its file without directory and extensions. */
+    private static String alias(JsonNode file) {
+        String alias = file.path("alias").asText();
+        String baseName = file.path("table_name").asText().replaceFirst("^(?:.*/)?\\.*([^.]+).*", "$1");
+        return alias.isEmpty() ? file.path("function").path("function_name").asText(baseName) : alias;
+    }
+
+    private static Stream<ObjectNode> find(JsonNode node, List<String> topics) {
+        String name = node.path("table_name").asText();
+        boolean isFile = node.path("function").path("function_name").asText().matches("read_.*|parquet_scan")
+                || (TableFinder.FILE.matcher(name).matches() && !topics.contains(name));
+        return isFile ? Stream.of((ObjectNode) node) : node.valueStream().flatMap(child -> find(child, topics));
+    }
+}

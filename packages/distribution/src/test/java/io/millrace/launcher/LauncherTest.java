@@ -208,6 +208,14 @@ class LauncherTest extends LauncherFixture {
     }
 
     @Test
+    void limitsTheYoungGenerationOfQueriesThatRunOnce() throws Exception {
+        sandbox.run(launcher, "sql", "q");
+        assertThat(sandbox.calls("java").getLast()).contains("MaxNewSize");
+        sandbox.run(launcher, "sql", "q", "--into=t");
+        assertThat(sandbox.calls("java").getLast()).doesNotContain("MaxNewSize");
+    }
+
+    @Test
     void leavesHeapAndCompilerOfACommandToTheUser() throws Exception {
         sandbox.with("MILLRACE_JAVA_OPTS", "-Xmx64m").run(launcher, "bench");
         assertThat(sandbox.calls("java").getLast()).doesNotContain("-Xms");

@@ -24,7 +24,10 @@ final class AbsentFields {
     private static final int ATTEMPTS_MAX = 1_000;
     private static final int REMEMBERED_MAX = 256;
     private static final String UNTYPED = "\"NULL\"";
-    private static final List<String> TYPES = List.of("TIMESTAMPTZ", "DATE", UNTYPED + "[]");
+
+    /** The STRUCT makes DuckDB name the fields that the query reads from the elements of an empty list. */
+    private static final List<String> TYPES =
+            List.of("TIMESTAMPTZ", "DATE", UNTYPED + "[]", "STRUCT(\"millrace:none\" BOOLEAN)");
 
     /** In the text of a view, a space follows a name, but never a type. */
     private static final Pattern TOKEN = Pattern.compile("\"(?<name>(?:[^\"]|\"\")*+)\"(?<space> )?|STRUCT\\(");
@@ -78,7 +81,9 @@ final class AbsentFields {
             if (failure == null || matches(UNRELATED, failure)) {
                 return Optional.of(views);
             }
-            boolean isNew = errors.add(String.valueOf(failure.getCause())); // the cause has the position in the query
+            // The cause has the position in the query. An added field can bring back an earlier error.
+            boolean isNew = errors.add(failure.getCause()
+                    + (matches(MISSING_FIELD, failure) ? "" : views.added().toString()));
             if (isNew && matches(LIKELY, failure)) {
                 changes(views, failure).reversed().forEach(candidates::addFirst);
             } else if (isNew && matches(POSSIBLE, failure)) {

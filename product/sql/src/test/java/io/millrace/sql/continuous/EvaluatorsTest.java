@@ -149,6 +149,10 @@ class EvaluatorsTest {
                 .containsExactly("1 null {'sku':null} []", "2 null {'sku':2} []");
         assertThat(told).singleElement().asString().contains("'sku' is NULL");
         assertThat(run(
+                        "SELECT [year(i.sent) FOR i IN value.items] AS y FROM t",
+                        records("{'items':[]}", "{'items':[{'n':1}]}")))
+                .containsExactly("0 null {'y':[]} []", "1 null {'y':[null]} []");
+        assertThat(run(
                         "SELECT value.a, [x.p * x.n FOR x IN value.b] AS b FROM t",
                         records("{'a':[{'n':1}],'b':[{'n':1}]}")))
                 .containsExactly("0 null {'a':[{'n':1}],'b':[null]} []");

@@ -354,6 +354,9 @@ final class Simulation {
                 WorkloadTopics.DEAD_LETTERS, 1, Map.of(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG, "true"));
         createTopic(WorkloadTopics.JOBS, ShareWorkload.PARTITIONS, Map.of());
         workload.start(plan.faultsNanos(), plan.has(Extra.WAITING_RECORDS));
+        if (plan.has(Extra.REDRIVES)) {
+            workload.startRedrives();
+        }
     }
 
     private void startClients() {

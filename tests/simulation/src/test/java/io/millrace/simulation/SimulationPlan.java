@@ -28,6 +28,7 @@ record SimulationPlan(
     static final int REPLICATION_FACTOR = 3;
     static final int MIN_IN_SYNC_REPLICAS = 2;
     static final long FIRST_SHARE_GROUP_SEED = 1_000_000;
+    static final long FIRST_REDRIVE_SEED = 2_000_000;
 
     /** The parts that only some runs have. */
     enum Extra {
@@ -37,7 +38,9 @@ record SimulationPlan(
         FILE_FAULTS,
         SHARE_GROUP,
         /** The share group has a back-off, a delay or key order. */
-        WAITING_RECORDS
+        WAITING_RECORDS,
+        /** The share group gets its dead letters back. */
+        REDRIVES
     }
 
     static SimulationPlan random(Random random, Set<Extra> extras) {
@@ -68,6 +71,7 @@ record SimulationPlan(
             case FILE_FAULTS -> seed % 4 != 2;
             case SHARE_GROUP -> seed < FIRST_SHARE_GROUP_SEED;
             case WAITING_RECORDS -> seed < FIRST_SHARE_GROUP_SEED || seed % 3 == 0;
+            case REDRIVES -> seed < FIRST_REDRIVE_SEED;
         });
         return extras;
     }

@@ -37,6 +37,7 @@ class SimulationTest {
     @Tag("system")
     void shareGroupsKeepTheirInvariants() {
         assertInvariants(SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
+        assertInvariants(SimulationPlan.FIRST_REDRIVE_SEED, SEEDS / 50);
     }
 
     private static void assertInvariants(long first, int count) {

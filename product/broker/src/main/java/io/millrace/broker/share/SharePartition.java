@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,7 @@ public final class SharePartition {
     private final ShareReader reader;
     private final WaitingMemory memory;
     private final WaitingFetches waiters;
+    private final AtomicLong failedRedriveEpoch;
     /** Completes when the state is loaded, or this object is closed. */
     private final CompletableFuture<Void> loadEnded = new CompletableFuture<>();
     /** Null until the state is loaded. */
@@ -65,7 +67,12 @@ public final class SharePartition {
     /** To run after this object is closed, once nobody reads the partition any more. Null while somebody does. */
     private @Nullable Runnable onUnused;
 
-    SharePartition(SharePartitionKey key, Partition partition, ShareEnvironment environment, WaitingMemory memory) {
+    SharePartition(
+            SharePartitionKey key,
+            Partition partition,
+            ShareEnvironment environment,
+            WaitingMemory memory,
+            AtomicLong failedRedriveEpoch) {
         this.key = key;
         this.partition = partition;
         this.leaderEpoch = partition.leaderEpoch();
@@ -74,6 +81,7 @@ public final class SharePartition {
         this.expiry = new ExpiryTimer(environment, this::expire);
         this.reader = new ShareReader(partition, environment, this::onDownloadEnded);
         this.memory = memory;
+        this.failedRedriveEpoch = failedRedriveEpoch;
         this.waiters =
                 new WaitingFetches(partition, () -> environment.blocking().execute(this::onGrowth));
     }
@@ -115,7 +123,7 @@ public final class SharePartition {
     private void loaded(ShareState state) {
         synchronized (lock) {
             stateEpoch = state.stateEpoch();
-            redrives = state.redrives();
+            redrives = state.redrives().fencing(failedRedriveEpoch.get());
             deliveries = new ShareDeliveries(
                     state.startOffset(),
                     state.batches(),
@@ -262,8 +270,7 @@ public final class SharePartition {
                 throw Errors.COORDINATOR_NOT_AVAILABLE.exception("The state of the group is not loaded.");
             }
             var _ = configure(current);
-            Redrive.Result result =
-                    redrive.applyTo(current, redrives, environment.clock().get().wallMs());
+            Redrive.Result result = redrive.applyTo(current, redrives);
             redrives = result.redrives();
             return store(current).thenApply(error -> {
                 toClient(error).maybeThrow();
@@ -373,6 +380,7 @@ public final class SharePartition {
     /** The stored state is unknown now, so the next fetch loads it again. */
     private void writeFailed(Errors error) {
         LOG.info("{}: cannot write the state of the share group: {}", key, error);
+        failedRedriveEpoch.accumulateAndGet(redrives.epoch(), Math::max);
         close();
     }
 

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +33,9 @@ public final class SharePartitions {
     private final Executor reports;
 
     private final Map<SharePartitionKey, SharePartition> partitions = new ConcurrentHashMap<>();
+
+    /** The highest redrive epoch of all writes that have failed, and may still arrive. It outlasts their partitions. */
+    private final AtomicLong failedRedriveEpoch = new AtomicLong();
 
     /** @param budget counts the partitions. {@link ShareSessions} asks it for room */
     public SharePartitions(ShareEnvironment environment, StateBudget budget) {
@@ -55,7 +59,8 @@ public final class SharePartitions {
         if (known != null && known.isCurrent(partition)) {
             return known;
         }
-        SharePartition created = new SharePartition(key, partition, environment, new WaitingMemory(budget));
+        SharePartition created =
+                new SharePartition(key, partition, environment, new WaitingMemory(budget), failedRedriveEpoch);
         SharePartition current = partitions.compute(key, (_, other) -> {
             budget.add(other == null ? heapBytes(key) : 0);
             return other != null && other.isCurrent(partition) ? other : created;

@@ -162,7 +162,11 @@ public final class ShareSessions {
     }
 
     /** Forgets the partitions of a group unless it has a session. */
-    public synchronized void closeIfUnused(String groupId) {
+    public void closeLaterIfUnused(String groupId) {
+        environment.blocking().execute(() -> closeIfUnused(groupId));
+    }
+
+    private synchronized void closeIfUnused(String groupId) {
         if (sessions.keySet().stream().noneMatch(member -> member.groupId().equals(groupId))) {
             partitions.close(groupId);
         }

@@ -35,12 +35,15 @@ public record Redrives(long epoch, List<Position> positions) {
                 .orElse(0);
     }
 
-    /** @param wallMs keeps the epoch above that of an earlier redrive whose write has timed out and may still arrive */
-    public Redrives advancedTo(Position next, long wallMs) {
+    /** Passes the epoch of a failed write. If that arrived late, it would replace the state and undo acknowledgements. */
+    public Redrives fencing(long failedEpoch) {
+        return failedEpoch > epoch ? new Redrives(failedEpoch + 1, positions) : this;
+    }
+
+    public Redrives advancedTo(Position next) {
         List<Position> all = new ArrayList<>(positions);
         all.removeIf(position -> position.isIn(next.topicId(), next.partition()));
         all.add(next);
-        return new Redrives(
-                Math.max(epoch + 1, wallMs), all.subList(Math.max(0, all.size() - POSITIONS_MAX), all.size()));
+        return new Redrives(epoch + 1, all.subList(Math.max(0, all.size() - POSITIONS_MAX), all.size()));
     }
 }

@@ -58,7 +58,7 @@ class ShareCoordinatorTest {
         initialize(0);
         var earlier = new ShareStateRequest.Write(key(0), 0, 0, 10, 0, List.of(), Redrives.NONE);
         submit(earlier);
-        Redrives redrives = Redrives.NONE.advancedTo(new Redrives.Position(Uuid.ONE_UUID, 0, 1), 5);
+        Redrives redrives = Redrives.NONE.advancedTo(new Redrives.Position(Uuid.ONE_UUID, 0, 1));
         var batches = List.of(
                 new StateBatch(3, 3, StateBatch.AVAILABLE, (short) 1, 77),
                 new StateBatch(4, 9, StateBatch.ARCHIVED, (short) 0));
@@ -72,6 +72,18 @@ class ShareCoordinatorTest {
         assertThat(read.join().state())
                 .extracting(ShareState::startOffset, ShareState::batches, ShareState::redrives)
                 .containsExactly(3L, batches, redrives);
+    }
+
+    @Test
+    void lateWriteOfAFailedRedriveUndoesNoAcknowledgement() {
+        coordinator.onElection(0, 1);
+        world.settle();
+        initialize(0);
+        Redrives failed = Redrives.NONE.advancedTo(new Redrives.Position(Uuid.ONE_UUID, 0, 1));
+        Redrives reloaded = Redrives.NONE.fencing(failed.epoch());
+
+        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 20, 0, List.of(), reloaded))).isEqualTo(Errors.NONE);
+        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 3, 0, List.of(), failed))).isEqualTo(Errors.FENCED_STATE_EPOCH);
     }
 
     @Test

@@ -41,7 +41,7 @@ public enum Invariant {
     /** A leader gives a record to no other member of a share group while one has its lock. */
     ONE_MEMBER_PER_RECORD,
 
-    /** An accepted or rejected record is not delivered again. A released one returns with a higher delivery count, up to the limit. */
+    /** An accepted or rejected record is not delivered again, except once for each redriven letter. A released one returns with a higher delivery count, up to the limit. */
     ACKNOWLEDGEMENTS_ARE_DURABLE,
 
     /** A member gets the records that it locks. A finished record was accepted, or has a dead letter after its rejection or last delivery. */

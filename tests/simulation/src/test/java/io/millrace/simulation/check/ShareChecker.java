@@ -30,6 +30,7 @@ public final class ShareChecker {
     private final int deliveriesMax;
     private final long lockNanos;
     private final WaitChecker waits;
+    private final RedriveChecker redrives;
     private final Map<Long, History> histories = new HashMap<>();
 
     /**
@@ -40,7 +41,7 @@ public final class ShareChecker {
     public record Request(String member, int broker, int leaderEpoch, long sentNanos) {}
 
     /** An acknowledgement that the broker has confirmed. */
-    private record Confirmed(long atNanos, AcknowledgeType type, int deliveryCount) {}
+    private record Confirmed(long sentNanos, long atNanos, AcknowledgeType type, int deliveryCount) {}
 
     private static final class History {
         /** Includes acknowledgements without a response, which may have taken effect. */
@@ -63,7 +64,12 @@ public final class ShareChecker {
         this.records = records;
         this.deliveriesMax = deliveriesMax;
         this.lockNanos = lockNanos * 98 / 100; // the clock of a broker may be fast
-        this.waits = new WaitChecker(policy, records.violations(), this.lockNanos);
+        this.redrives = new RedriveChecker(cluster.timeline());
+        this.waits = new WaitChecker(policy, records.violations(), this.lockNanos, redrives);
+    }
+
+    public RedriveChecker redrives() {
+        return redrives;
     }
 
     public Request newRequest(String member, int broker) {
@@ -113,7 +119,9 @@ public final class ShareChecker {
         for (Confirmed earlier : history(offset).confirmed) {
             boolean mayReturn = earlier.type() == AcknowledgeType.RELEASE
                     && earlier.deliveryCount() < Math.min(count, deliveriesMax);
-            if (earlier.atNanos() <= fetch.sentNanos() && !mayReturn) {
+            if (earlier.atNanos() <= fetch.sentNanos()
+                    && !mayReturn
+                    && !redrives.mayHaveReturned(offset, earlier.sentNanos())) {
                 violated(
                         Invariant.ACKNOWLEDGEMENTS_ARE_DURABLE,
                         offset,
@@ -156,18 +164,21 @@ public final class ShareChecker {
             waits.onReleased(request, offset, deliveryCount);
         }
         if (type != AcknowledgeType.RENEW) {
-            history(offset).confirmed.add(new Confirmed(cluster.timeline().nowNanos(), type, deliveryCount));
+            history(offset)
+                    .confirmed
+                    .add(new Confirmed(request.sentNanos(), cluster.timeline().nowNanos(), type, deliveryCount));
         } else if (isValid(fetch)) {
             // As in Kafka, a late renewal also succeeds if the record is finished.
             lock(request, offset);
         }
     }
 
-    /** Once the group has finished all records: each was accepted, or has a dead letter for a reason. */
+    /** Once the group has finished all records: each was accepted, or has a dead letter for a reason, which was not given back. */
     public void checkComplete() {
         Set<Long> givenUp = new HashSet<>();
         for (SimulatedDeadLetters.Letter letter : cluster.deadLetters().letters()) {
             if (letter.partition() == partition
+                    && !redrives.isTaken(letter.position())
                     && (letter.deliveryCount() >= deliveriesMax
                             || history(letter.offset()).sent.contains(AcknowledgeType.REJECT))) {
                 givenUp.add((long) letter.offset());

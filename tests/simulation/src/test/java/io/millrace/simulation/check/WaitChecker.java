@@ -14,6 +14,7 @@ final class WaitChecker {
     private final WaitPolicy policy;
     private final Violations violations;
     private final long lockNanos;
+    private final RedriveChecker redrives;
     private final Map<String, List<Delivered>> byKey = new HashMap<>();
     private final Map<String, Delivered> locks = new HashMap<>();
     private final Map<Long, Released> releases = new HashMap<>();
@@ -22,7 +23,8 @@ final class WaitChecker {
 
     private record Released(Request request, int deliveryCount) {}
 
-    WaitChecker(WaitPolicy policy, Violations violations, long lockNanos) {
+    WaitChecker(WaitPolicy policy, Violations violations, long lockNanos, RedriveChecker redrives) {
+        this.redrives = redrives;
         this.policy = policy;
         this.violations = violations;
         this.lockNanos = lockNanos;
@@ -49,7 +51,8 @@ final class WaitChecker {
         List<Delivered> history = byKey.computeIfAbsent(key, _ -> new ArrayList<>());
         for (Delivered earlier : history) {
             if (earlier.offset() > next.offset()
-                    && earlier.atNanos() <= next.fetch().sentNanos()) {
+                    && earlier.atNanos() <= next.fetch().sentNanos()
+                    && !redrives.mayHaveReturned(next.offset(), Long.MIN_VALUE)) {
                 violations.add(Invariant.KEYS_ARE_DELIVERED_IN_ORDER, "%s follows %s", next, earlier);
             }
         }

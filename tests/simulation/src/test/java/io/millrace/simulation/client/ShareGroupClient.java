@@ -19,7 +19,7 @@ final class ShareGroupClient {
 
     private final Client client;
     private final CoordinatorLookup coordinator;
-    private final Map<Integer, Long> startOffsets = new HashMap<>();
+    private Map<Integer, Long> startOffsets = new HashMap<>();
     private int memberEpoch;
 
     ShareGroupClient(Client client) {
@@ -33,6 +33,11 @@ final class ShareGroupClient {
 
     long startOffset(int partition) {
         return startOffsets.getOrDefault(partition, -1L);
+    }
+
+    /** Start offsets may have moved back. Responses to earlier requests are ignored. */
+    void forgetOffsets() {
+        startOffsets = new HashMap<>();
     }
 
     private void heartbeat() {
@@ -58,6 +63,7 @@ final class ShareGroupClient {
     }
 
     private void describeOffsets() {
+        Map<Integer, Long> offsets = startOffsets;
         var group = new DescribeShareGroupOffsetsRequestData.DescribeShareGroupOffsetsRequestGroup()
                 .setGroupId(ShareWorkload.GROUP)
                 .setTopics(null);
@@ -67,7 +73,7 @@ final class ShareGroupClient {
                 response.groups().getFirst().topics().stream()
                         .flatMap(topic -> topic.partitions().stream())
                         .filter(partition -> partition.errorCode() == Errors.NONE.code())
-                        .forEach(partition -> startOffsets.put(partition.partitionIndex(), partition.startOffset()));
+                        .forEach(partition -> offsets.put(partition.partitionIndex(), partition.startOffset()));
             }
             client.process().after(INTERVAL_NANOS, this::heartbeat);
         });

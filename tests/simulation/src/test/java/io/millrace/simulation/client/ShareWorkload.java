@@ -35,6 +35,7 @@ public final class ShareWorkload {
     private final ShareGroupClient group;
     private final List<PartitionProducer> producers = new ArrayList<>();
     private final List<ShareChecker> checkers = new ArrayList<>();
+    private final List<ShareRedriver> redrivers = new ArrayList<>();
 
     public ShareWorkload(Cluster cluster, Violations violations) {
         this.cluster = cluster;
@@ -75,6 +76,17 @@ public final class ShareWorkload {
         producers.forEach(PartitionProducer::start);
     }
 
+    public void startRedrives() {
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            redrivers.add(new ShareRedriver(
+                    client("redriver" + partition),
+                    partition,
+                    checkers.get(partition).redrives(),
+                    group::forgetOffsets));
+        }
+        redrivers.forEach(ShareRedriver::start);
+    }
+
     private void configure(WaitPolicy waits, int deliveriesMax, int locksMax) {
         Map<String, String> values = new TreeMap<>();
         values.put("share.auto.offset.reset", "earliest");
@@ -99,6 +111,7 @@ public final class ShareWorkload {
 
     public void stop() {
         producers.forEach(PartitionProducer::stop);
+        redrivers.forEach(ShareRedriver::stop);
     }
 
     /** Describes the partitions whose records are not all written and finished. */

@@ -1,6 +1,8 @@
 package io.millrace.simulation.cluster;
 
 import io.millrace.broker.api.RequestDispatcher;
+import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.coordinator.share.delivery.Redrive;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.BrokerState;
@@ -23,6 +25,7 @@ import io.millrace.metadata.load.LoadReport.PartitionId;
 import io.millrace.metadata.load.LoadReport.Replica;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestDecoder;
+import io.millrace.protocol.operation.RedriveCounts;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.runtime.SimulatedProcess;
@@ -119,6 +122,20 @@ public final class Broker {
 
     public Replicas replicas() {
         return components.replicas();
+    }
+
+    /** Gives dead letters back to a share group, if this broker leads their partition. Reports only a success. */
+    public void redrive(String group, int index, Redrive redrive, Consumer<RedriveCounts> onStored) {
+        process.after(0, () -> {
+            Partition partition = replicas().partition(WorkloadTopics.JOBS, index);
+            if (partition != null && partition.check(-1) == Errors.NONE) {
+                var _ = components
+                        .shares()
+                        .requests()
+                        .redrive(new SharePartitionKey(group, partition.id().topicId(), index), partition, redrive)
+                        .thenAccept(onStored);
+            }
+        });
     }
 
     ApiRequest decode(ByteBuffer frame) {

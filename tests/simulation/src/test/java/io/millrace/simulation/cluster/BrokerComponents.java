@@ -241,6 +241,10 @@ public final class BrokerComponents {
         return replicas;
     }
 
+    ShareGroups shares() {
+        return shares.orElseThrow();
+    }
+
     List<ApiHandler<?>> handlers() {
         List<ApiHandler<?>> handlers = new ArrayList<>(services.handlers(
                 new HandlerSettings(new TopicDefaults(1, (short) 3, TOPIC, TOPIC, TOPIC), true, 2_000, 1 << 20, 100),

@@ -8,7 +8,11 @@ import io.millrace.broker.share.ShareStateClient;
 import io.millrace.coordinator.ShardEnvironment;
 import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
+import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.ShareCoordinator;
+import io.millrace.coordinator.share.ShareStateRequest;
+import io.millrace.coordinator.share.ShareStateResult;
+import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
@@ -18,6 +22,10 @@ import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.Replicas;
 import io.millrace.server.ShareGroups;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.protocol.Errors;
 
 /** The share coordinator and the share-partitions of one broker, connected as at a real start. */
 final class ShareComponents {
@@ -33,6 +41,22 @@ final class ShareComponents {
 
     private ShareComponents() {}
 
+    /** Lets some writes after a redrive time out and arrive later. Random faults are too short for that. */
+    private static ShareStateStore delayingRedrives(Cluster cluster, ShareStateStore states, ShardEnvironment shards) {
+        Set<Redrives.Position> seen = new HashSet<>();
+        return request -> {
+            if (request instanceof ShareStateRequest.Write write
+                    && seen.addAll(write.redrives().positions())
+                    && cluster.timeline().oneIn(4)) {
+                var _ = shards.timer().schedule(cluster.timeline().between(0, 1_500), () -> {
+                    var _ = states.submit(write);
+                });
+                return CompletableFuture.completedFuture(ShareStateResult.failed(Errors.NETWORK_EXCEPTION));
+            }
+            return states.submit(request);
+        };
+    }
+
     /** Creates no topics: the workload does. */
     static ShareGroups open(
             Cluster cluster, MetadataLog metadata, Replicas replicas, BrokerRequests brokers, ShardEnvironment shards) {
@@ -44,7 +68,7 @@ final class ShareComponents {
         ShareStateClient states = new ShareStateClient(
                 replicas.brokerId(), metadata::image, coordinator, brokers, shards.clock(), shards.timer(), () -> {});
         ShareEnvironment environment = new ShareEnvironment(
-                cluster.coordinators().shareStates(states),
+                cluster.coordinators().shareStates(delayingRedrives(cluster, states, shards)),
                 cluster.deadLetters().before(brokers),
                 replicas.reads(),
                 metadata::image,

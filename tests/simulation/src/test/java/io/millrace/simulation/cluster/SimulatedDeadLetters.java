@@ -22,8 +22,8 @@ public final class SimulatedDeadLetters {
     private final Timeline timeline;
     private final List<Letter> letters = new ArrayList<>();
 
-    /** Names a record that a share group has given up. */
-    public record Letter(int partition, int offset, int deliveryCount) {}
+    /** Names a record that a share group has given up. The position is the offset of the letter itself. */
+    public record Letter(int position, int partition, int offset, int deliveryCount) {}
 
     SimulatedDeadLetters(Timeline timeline) {
         this.timeline = timeline;
@@ -60,7 +60,10 @@ public final class SimulatedDeadLetters {
         for (var record : batch.records()) {
             RecordHeaders headers = new RecordHeaders(record.headers());
             letters.add(new Letter(
-                    number(headers, "partition"), number(headers, "offset"), number(headers, "delivery.count")));
+                    letters.size(),
+                    number(headers, "partition"),
+                    number(headers, "offset"),
+                    number(headers, "delivery.count")));
         }
         return timeline.oneIn(20) ? Errors.REQUEST_TIMED_OUT : Errors.NONE;
     }

@@ -94,14 +94,7 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests)
             throw Errors.GROUP_ID_NOT_FOUND.exception(
                     "The group has no offset in this partition. Start a worker first.");
         }
-        try {
-            return CompletableFuture.completedFuture(requests.partitions()
-                    .open(key, log.partition())
-                    .redrive(redrive)
-                    .join());
-        } finally {
-            requests.sessions().closeIfUnused(request.group());
-        }
+        return requests.redrive(key, log.partition(), redrive);
     }
 
     private boolean exists(Source source) {

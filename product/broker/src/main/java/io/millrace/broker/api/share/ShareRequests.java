@@ -6,7 +6,9 @@ import io.millrace.broker.share.SharePartitions;
 import io.millrace.broker.share.ShareSessions;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.delivery.Acknowledgement;
+import io.millrace.coordinator.share.delivery.Redrive;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.protocol.operation.RedriveCounts;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.TopicReplicas;
 import io.millrace.replication.partition.Partition;
@@ -50,6 +52,14 @@ public record ShareRequests(
         }
         Errors error = partition.check(-1);
         return new Led(error, error == Errors.NONE ? partition : null);
+    }
+
+    /** Takes dead letters back, also into a group without members. */
+    public CompletableFuture<RedriveCounts> redrive(SharePartitionKey key, Partition partition, Redrive redrive) {
+        return partitions
+                .open(key, partition)
+                .redrive(redrive)
+                .whenComplete((_, _) -> sessions.closeLaterIfUnused(key.groupId()));
     }
 
     /** Applies acknowledgements. Completes with one result for each partition when all are stored. */

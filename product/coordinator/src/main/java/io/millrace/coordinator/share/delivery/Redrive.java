@@ -23,7 +23,7 @@ public record Redrive(Uuid topicId, int partition, List<Letter> letters, Set<Lon
     public record Result(RedriveCounts counts, Redrives redrives) {}
 
     /** Stops at the first record that cannot return now. */
-    public Result applyTo(ShareDeliveries deliveries, Redrives before, long wallMs) {
+    public Result applyTo(ShareDeliveries deliveries, Redrives before) {
         long start = before.offsetIn(topicId, partition);
         long next = start;
         Set<Long> returned = new HashSet<>();
@@ -49,6 +49,6 @@ public record Redrive(Uuid topicId, int partition, List<Letter> letters, Set<Lon
                         returned.size(), skipped, deleted, letters.size() - skipped - deleted - returned.size()),
                 isDryRun || next == start
                         ? before
-                        : before.advancedTo(new Redrives.Position(topicId, partition, next), wallMs));
+                        : before.advancedTo(new Redrives.Position(topicId, partition, next)));
     }
 }

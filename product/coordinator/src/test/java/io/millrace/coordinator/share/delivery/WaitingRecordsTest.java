@@ -175,15 +175,14 @@ class WaitingRecordsTest {
                 Set.of(0L),
                 false);
 
-        Redrive.Result first = redrive.applyTo(deliveries, Redrives.NONE, nowMs);
+        Redrive.Result first = redrive.applyTo(deliveries, Redrives.NONE);
 
         assertThat(first.counts()).isEqualTo(new RedriveCounts(1, 1, 1, 0));
         assertThat(fetch()).isEmpty();
         acknowledge(Acknowledgement.ACCEPT, List.of(2L));
         assertThat(fetch()).containsExactly(0L);
         acknowledge(Acknowledgement.ACCEPT, List.of(0L));
-        assertThat(redrive.applyTo(deliveries, first.redrives(), nowMs).counts())
-                .isEqualTo(new RedriveCounts(0, 3, 0, 0));
+        assertThat(redrive.applyTo(deliveries, first.redrives()).counts()).isEqualTo(new RedriveCounts(0, 3, 0, 0));
         assertThat(fetch()).containsExactly(3L);
     }
 
@@ -233,11 +232,10 @@ class WaitingRecordsTest {
                 LongStream.range(0, 5).mapToObj(i -> new Redrive.Letter(i, i)).toList(),
                 Set.of(0L, 1L, 2L, 3L, 4L),
                 false);
-        Redrive.Result first = redrive.applyTo(deliveries, Redrives.NONE, nowMs);
+        Redrive.Result first = redrive.applyTo(deliveries, Redrives.NONE);
         assertThat(first.counts()).isEqualTo(new RedriveCounts(3, 0, 0, 2));
         acknowledge(Acknowledgement.ACCEPT, fetch());
-        assertThat(redrive.applyTo(deliveries, first.redrives(), nowMs).counts())
-                .isEqualTo(new RedriveCounts(2, 3, 0, 0));
+        assertThat(redrive.applyTo(deliveries, first.redrives()).counts()).isEqualTo(new RedriveCounts(2, 3, 0, 0));
     }
 
     private Timestamps now() {

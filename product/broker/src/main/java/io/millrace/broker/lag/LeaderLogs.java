@@ -94,6 +94,15 @@ public final class LeaderLogs {
     /** Finds the first record that is not older than a timestamp. Returns the partition's end if there is none. */
     public long offsetAt(TopicPartition id, long timestampMs) throws IOException {
         int leader = leader(id);
+        long listed = listedOffset(leader, id, timestampMs);
+        BatchProbe first = probe(Map.of(id, listed), IsolationLevel.READ_UNCOMMITTED, TimestampScan.DOWNLOAD_WAIT_MS)
+                .get(id);
+        boolean isExact = first == Missing.NO_BATCH || (first instanceof BatchProbe.Batch batch && !batch.isSkipped());
+        return isExact ? listed : new TimestampScan(timestampMs).run(remote, leader, id, listed);
+    }
+
+    /** The answer of ListOffsets, which can be a transaction marker. */
+    private long listedOffset(int leader, TopicPartition id, long timestampMs) throws IOException {
         if (leader != replicas.brokerId()) {
             return remote.offsetAt(leader, id, timestampMs);
         }

@@ -104,7 +104,7 @@ final class GroupResetCommand extends AdminCommand {
                     ExitCode.NOT_FOUND, "Group '" + group + "' has not read any topic. Name one with --topic.");
         }
         Map<TopicPartition, Long> offsets = new TreeMap<>(PARTITION_ORDER);
-        offsets.putAll(new LogOffsets(admin, partitions).at(start));
+        offsets.putAll(new LogOffsets(admin, partitions).at(start, client, this::warn));
         return offsets;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.cli.command.ClientOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -23,8 +24,16 @@ import org.apache.kafka.common.errors.TimeoutException;
 public record TimeSearch(Map<String, Object> consumerConfig, long timeoutMs) {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
+    /** A search in all records, as that of ListOffsets. The end offsets may then lie within open transactions. */
+    public static TimeSearch uncommitted(ClientOptions client) {
+        Map<String, Object> config = new HashMap<>(ConsumeCommand.consumerConfig(client, null));
+        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
+        return new TimeSearch(config, client.timeoutMs());
+    }
+
     /** Returns the end of a partition without such a record. */
-    Map<TopicPartition, Long> find(long timestampMs, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
+    public Map<TopicPartition, Long> find(
+            long timestampMs, Map<TopicPartition, Long> starts, Map<TopicPartition, Long> ends) {
         Map<TopicPartition, Long> found = new HashMap<>(ends);
         Set<TopicPartition> open = new HashSet<>(starts.keySet());
         open.removeIf(partition -> offset(starts, partition) >= offset(ends, partition));

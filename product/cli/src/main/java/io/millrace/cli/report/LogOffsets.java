@@ -4,15 +4,19 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.StartPoint;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.record.TimeSearch;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** Lists offsets of some partitions. */
 public record LogOffsets(Admin admin, Collection<TopicPartition> partitions) {
@@ -23,12 +27,23 @@ public record LogOffsets(Admin admin, Collection<TopicPartition> partitions) {
         return ranges;
     }
 
-    public Map<TopicPartition, Long> at(StartPoint point) {
+    /** Without the permission to read records, a time has the offsets of ListOffsets, and a warning says so. */
+    public Map<TopicPartition, Long> at(StartPoint point, ClientOptions client, Consumer<String> warnings) {
         Map<TopicPartition, Range> ranges = ranges();
         Map<TopicPartition, Long> atTime =
                 point instanceof StartPoint.Time(long ms) ? list(OffsetSpec.forTimestamp(ms)) : Map.of();
         Map<TopicPartition, Long> offsets = new HashMap<>();
         ranges.forEach((id, log) -> offsets.put(id, point.offsetIn(log, atTime.getOrDefault(id, -1L))));
+        if (point instanceof StartPoint.Time(long ms)) {
+            Map<TopicPartition, Long> ends = new HashMap<>();
+            ranges.forEach((id, log) -> ends.put(id, log.end()));
+            try {
+                return TimeSearch.uncommitted(client).find(ms, offsets, ends);
+            } catch (TopicAuthorizationException e) {
+                warnings.accept("You may not read " + String.join(", ", e.unauthorizedTopics())
+                        + ", so the search by time can stop too early, at a transaction marker.");
+            }
+        }
         return offsets;
     }
 

@@ -52,8 +52,8 @@ final class TopicPurgeCommand extends AdminCommand {
                 .toList();
         var logs = new LogOffsets(admin, partitions);
         Map<TopicPartition, Long> starts = logs.list(OffsetSpec.earliest());
-        Map<TopicPartition, Long> firstKept =
-                logs.at(before == null ? new StartPoint.End() : new StartPoint.Time(timestamp(before)));
+        Map<TopicPartition, Long> firstKept = logs.at(
+                before == null ? new StartPoint.End() : new StartPoint.Time(timestamp(before)), client, this::warn);
         await(admin.deleteRecords(firstKept.entrySet().stream()
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, kept -> RecordsToDelete.beforeOffset(kept.getValue()))))

@@ -238,6 +238,26 @@ class ConsoleServerTest {
                 .containsExactly(31, 30, 29, 28);
     }
 
+    @Test
+    void timesIgnoreTransactionMarkers() throws Exception {
+        console.createTopic("replayed", 1);
+        long firstMs = System.currentTimeMillis() - 60_000;
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", bootstrap(), "transactional.id", "replay"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            for (int i = 0; i < 5; i++) {
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>("replayed", 0, firstMs + i, null, "[" + i + "]"));
+                producer.commitTransaction();
+            }
+        }
+        assertThat(readBack("replayed&from=time&value=" + (firstMs + 2) + "&until=" + (firstMs + 4)))
+                .containsExactly(3, 2);
+        assertThat(readBack("replayed&from=time&value=" + (firstMs + 5))).isEmpty();
+    }
+
     /** Follows the cursor as the page does, which holds a record back while a newer one may be unread. */
     private static List<Integer> readBack(String query) throws Exception {
         List<Integer> values = new ArrayList<>();

@@ -136,6 +136,42 @@ class QueueCommandsTest {
     }
 
     @Test
+    void doctorFindsRetentionThatIsShorterThanTheWaits() {
+        commands.run("queue create brief --topic brief");
+        produce("brief", "a1");
+        assertThat(work("brief", 1, "", AcknowledgeType.ACCEPT)).hasSize(1);
+        assertThat(commands.run("doctor --group brief --observe 1")).containsPattern("ok +retention");
+
+        commands.run("config set --topic brief retention.ms=500000");
+        String warning = "group brief can wait 511000 ms, but topic brief deletes it after 500000 ms";
+        assertThat(commands.run("doctor --group brief --observe 1")).contains(warning);
+        InProcessCommands.eventually(() -> assertThat(commands.run("doctor")).contains(warning));
+        InProcessCommands.eventually(() -> assertThat(groupPage("brief")).contains(warning));
+    }
+
+    @Test
+    void resetAndPurgeIgnoreTheTimesOfTransactionMarkers() {
+        commands.run("topic create replayed -c retention.ms=-1");
+        Map<String, Object> config = client();
+        config.put("transactional.id", "replay");
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            producer.initTransactions();
+            for (long timeMs : List.of(1L, 2L, 4L, 3L)) {
+                producer.beginTransaction();
+                var _ = producer.send(new ProducerRecord<>("replayed", 0, timeMs, null, "at" + timeMs));
+                producer.commitTransaction();
+            }
+        }
+        commands.run("consume replayed --group replayed -n 1");
+        assertThat(commands.run("group reset replayed --from @4 --dry-run"))
+                .containsPattern("replayed +0 +4");
+        commands.run("topic purge replayed --before @4");
+        assertThat(commands.run("consume replayed --to end"))
+                .contains("at4", "at3")
+                .doesNotContain("at2");
+    }
+
+    @Test
     void invalidOptionsCreateNothing() {
         assertThat(commands.run(ExitCode.USAGE, "queue create bad --topic bad --backoff 5"))
                 .contains("--backoff");

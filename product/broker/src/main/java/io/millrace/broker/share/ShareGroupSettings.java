@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
 
@@ -57,6 +58,13 @@ public record ShareGroupSettings(
                     Boolean.parseBoolean(own.getOrDefault("share.renew.acknowledge.enable", "true")),
                     letters);
         }
+    }
+
+    /** The sum of the delay and all back-offs of a record, for the described configuration of a group. */
+    public static long totalWaitMs(Map<String, String> config) {
+        int deliveries = Integer.parseInt(
+                config.getOrDefault("share.delivery.count.limit", "1").strip());
+        return IntStream.range(0, deliveries).mapToLong(waits(config)::waitMs).sum();
     }
 
     private static WaitPolicy waits(Map<String, String> own) {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /** The state of a cluster, as far as one user may see it. Methods may block, and throw a {@code KafkaException} if they cannot answer. */
 public interface ClusterFacts {
@@ -38,6 +39,9 @@ public interface ClusterFacts {
 
     /** Leaves out the topics whose configuration the user may not read. */
     Map<String, TopicFacts> topics(Set<String> names);
+
+    /** The effective values of topics or groups, by name. Leaves out those that the user may not read. */
+    Map<String, Map<String, String>> configs(ConfigResource.Type type, Set<String> names);
 
     /** Empty if the brokers have no such report, as with Apache Kafka. */
     <R extends Record> Optional<ActivityReport<R>> report(Subject subject, String argument, Class<R> row);

@@ -8,7 +8,11 @@ import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the checks that decide whether a cluster is healthy. */
@@ -17,6 +21,9 @@ public final class ClusterVerdict {
 
     private final Diagnosis diagnosis;
     private final CheckedReports reports;
+
+    /** The topics of each share group, from the lag report. */
+    private final Map<String, Set<String>> queues = new HashMap<>();
 
     private ClusterVerdict(CheckedReports reports) {
         this.diagnosis = reports.diagnosis();
@@ -37,6 +44,7 @@ public final class ClusterVerdict {
                         diagnosis, reports.ofSelected(Subject.MEMORY, MemoryRow.class, MemoryRow::broker)));
         if (broker == null) {
             diagnosis.check("consumers", verdict::consumers);
+            diagnosis.check("retention", () -> QueueRetention.check(diagnosis, facts, verdict.queues));
         }
     }
 
@@ -63,6 +71,10 @@ public final class ClusterVerdict {
     private String consumers() {
         String behind = "more than " + Amounts.duration(LAG_MAX.toMillis()) + " behind";
         List<LagRow> rows = reports.rows(Subject.LAG, LagRow.class);
+        rows.stream()
+                .filter(row -> "share".equals(row.type()))
+                .forEach(row -> queues.computeIfAbsent(row.group(), _ -> new TreeSet<>())
+                        .add(row.topic()));
         diagnosis.addForAny(
                 Level.WARNING,
                 "Groups that are " + behind,

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finds out why a group does not advance: members, leaders, open transactions, quotas and commits. */
-public record GroupChecks(Diagnosis diagnosis, GroupFacts group) {
+public record GroupChecks(Diagnosis diagnosis, String groupId, GroupFacts group) {
     private static final int PARTITIONS_MAX = 10;
 
     /**
@@ -46,7 +47,15 @@ public record GroupChecks(Diagnosis diagnosis, GroupFacts group) {
 
     public void run(ClusterFacts cluster, Supplier<Observation> observation) {
         diagnosis.check("members", this::members);
-        diagnosis.check("progress", () -> progress(observation.get()));
+        Set<String> topics = new TreeSet<>();
+        diagnosis.check("progress", () -> {
+            Observation seen = observation.get();
+            seen.known().forEach(each -> topics.add(each.id().topic()));
+            return progress(seen);
+        });
+        if (group.type() == GroupType.SHARE) {
+            diagnosis.check("retention", () -> QueueRetention.check(diagnosis, cluster, Map.of(groupId, topics)));
+        }
         diagnosis.check(
                 "quotas",
                 () -> group.members().isEmpty() ? "" : quotas(new CheckedReports(diagnosis, cluster, _ -> true)));

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
+import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.broker.verdict.Diagnosis.Finding;
 import io.millrace.broker.verdict.Diagnosis.Level;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -57,6 +59,14 @@ class ClusterVerdictTest {
     @Test
     void claimsNothingAboutHiddenGroups() {
         assertThat(findings(Level.OK)).anyMatch(text -> text.startsWith("consumers: No group that this user may"));
+    }
+
+    @Test
+    void claimsNothingAboutQueuesWithAHiddenConfiguration() {
+        var row = new LagRow("workers", "t", 0, 0, 0, 0, 0, "share", false);
+        reports.put(Subject.LAG, new ActivityReport<>(List.of(row), List.of(), false));
+        assertThat(findings(Level.SKIPPED))
+                .containsExactly("retention: Share groups whose configuration cannot be read: workers.");
     }
 
     @Test
@@ -136,6 +146,11 @@ class ClusterVerdictTest {
             List<R> rows = found.rows().stream().map(row::cast).toList();
             return Optional.of(new ActivityReport<>(rows, found.missingBrokers(), found.truncated()))
                     .filter(_ -> hasReports);
+        }
+
+        @Override
+        public Map<String, Map<String, String>> configs(ConfigResource.Type type, Set<String> names) {
+            return Map.of();
         }
 
         @Override

@@ -123,7 +123,7 @@ public final class DoctorCommand extends ResultCommand {
             if (group != null) {
                 ExaminedGroup examined = ExaminedGroup.read(admin, group);
                 var time = Duration.ofSeconds(observeSeconds == null ? examined.secondsUntilCommit() : observeSeconds);
-                new GroupChecks(diagnosis, examined.facts())
+                new GroupChecks(diagnosis, group, examined.facts())
                         .run(facts, () -> new GroupObserver(admin, examined, this::progress).observe(time));
                 return;
             }

@@ -1,11 +1,12 @@
 package io.millrace.cli.group;
 
+import io.millrace.broker.share.ShareGroupSettings;
+import io.millrace.broker.verdict.QueueRetention;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
-import io.millrace.coordinator.share.delivery.WaitPolicy;
+import io.millrace.cli.report.AdminFacts;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
-import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import java.util.ArrayList;
@@ -15,10 +16,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
@@ -116,7 +115,7 @@ final class QueueCreateCommand extends AdminCommand {
         }
         set(admin, resource, settings, false);
         if (topic != null) {
-            warnOfRetention(admin, topic, totalWaitMs(settings));
+            warnOfRetention(admin, topic, ShareGroupSettings.totalWaitMs(settings));
         }
         var text = new StringBuilder();
         created.forEach(name -> text.append("Created topic " + name + ".\n"));
@@ -127,25 +126,6 @@ final class QueueCreateCommand extends AdminCommand {
         printTextOrJson(text.toString(), JsonText.object("group", group, "created", created, "config", settings));
     }
 
-    /** The time from the timestamp of a record to its last attempt, if each attempt fails at once. */
-    private static long totalWaitMs(Map<String, String> settings) {
-        ToLongFunction<ConfigKey> value =
-                key -> Long.parseLong(Objects.requireNonNull(settings.getOrDefault(key.name(), key.defaultValue()))
-                        .strip());
-        var policy = new WaitPolicy(
-                value.applyAsLong(Queues.BACKOFF_MS),
-                value.applyAsLong(Queues.BACKOFF_MAX_MS),
-                value.applyAsLong(Queues.DELAY_MS),
-                false,
-                1);
-        return IntStream.range(
-                        0,
-                        Integer.parseInt(
-                                Objects.requireNonNull(settings.get(ATTEMPTS)).strip()))
-                .mapToLong(policy::waitMs)
-                .sum();
-    }
-
     private void warnOfRetention(Admin admin, String jobs, long waitMs) {
         Config config;
         try {
@@ -154,15 +134,8 @@ final class QueueCreateCommand extends AdminCommand {
             warn("Cannot check that topic " + jobs + " keeps jobs while they wait: " + e.getMessage());
             return;
         }
-        long retentionMs =
-                Long.parseLong(config.get(TopicConfig.RETENTION_MS_CONFIG).value());
-        boolean deletes =
-                config.get(TopicConfig.CLEANUP_POLICY_CONFIG).value().contains(TopicConfig.CLEANUP_POLICY_DELETE);
-        if (deletes && retentionMs >= 0 && retentionMs <= waitMs) {
-            warn("A job can wait " + waitMs + " ms, but topic " + jobs + " deletes it after " + retentionMs
-                    + " ms, without a dead letter. Keep it longer: millrace config set --topic " + jobs
-                    + " retention.ms=" + (waitMs + retentionMs));
-        }
+        QueueRetention.of(group, waitMs, jobs, AdminFacts.values(config))
+                .ifPresent(risk -> warn(risk.finding() + ' ' + risk.action()));
     }
 
     private void requireShareGroup(Admin admin) {

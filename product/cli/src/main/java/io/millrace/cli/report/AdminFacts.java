@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -26,6 +28,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.jspecify.annotations.Nullable;
 
@@ -97,20 +100,42 @@ public final class AdminFacts implements ClusterFacts {
 
     @Override
     public Map<String, TopicFacts> topics(Set<String> names) {
-        var resources = names.stream().map(name -> new ConfigResource(ConfigResource.Type.TOPIC, name));
-        Map<String, TopicFacts> topics = new HashMap<>();
-        admin.describeConfigs(resources.toList())
-                .values()
-                .forEach((topic, config) -> topic(config).ifPresent(facts -> topics.put(topic.name(), facts)));
-        return topics;
+        return describe(
+                ConfigResource.Type.TOPIC,
+                names,
+                config -> new TopicFacts(
+                        minInSync(config),
+                        Boolean.parseBoolean(config.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)
+                                .value())));
     }
 
-    private static Optional<TopicFacts> topic(KafkaFuture<Config> described) {
+    @Override
+    public Map<String, Map<String, String>> configs(ConfigResource.Type type, Set<String> names) {
+        return describe(type, names, AdminFacts::values);
+    }
+
+    public static Map<String, String> values(Config config) {
+        return config.entries().stream()
+                .filter(entry -> entry.value() != null)
+                .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+
+    private <T> Map<String, T> describe(ConfigResource.Type type, Set<String> names, Function<Config, T> convert) {
+        Map<String, T> found = new HashMap<>();
+        admin.describeConfigs(names.stream()
+                        .map(name -> new ConfigResource(type, name))
+                        .toList())
+                .values()
+                .forEach((resource, config) ->
+                        readable(config).ifPresent(read -> found.put(resource.name(), convert.apply(read))));
+        return found;
+    }
+
+    /** Empty without the permission, or if the topic has been deleted meanwhile. */
+    private static Optional<Config> readable(KafkaFuture<Config> described) {
         try {
-            Config config = await(described);
-            ConfigEntry unclean = config.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
-            return Optional.of(new TopicFacts(minInSync(config), Boolean.parseBoolean(unclean.value())));
-        } catch (AuthorizationException e) {
+            return Optional.of(await(described));
+        } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
             return Optional.empty();
         }
     }

@@ -116,6 +116,20 @@ final class UserFacts implements ClusterFacts {
                 .collect(Collectors.toMap(name -> name, this::topic));
     }
 
+    @Override
+    public Map<String, Map<String, String>> configs(ConfigResource.Type type, Set<String> names) {
+        boolean isGroup = type == ConfigResource.Type.GROUP;
+        var described = isGroup ? config.describeGroups(image) : config.describeTopics(image);
+        return names.stream()
+                .filter(name -> view.allows(
+                        AclOperation.DESCRIBE_CONFIGS, isGroup ? ResourceType.GROUP : ResourceType.TOPIC, name))
+                .collect(Collectors.toMap(
+                        name -> name,
+                        name -> described.of(name).stream()
+                                .filter(each -> each.value() != null)
+                                .collect(Collectors.toMap(each -> each.key().name(), each -> each.value()))));
+    }
+
     private TopicFacts topic(String name) {
         Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, name));
         int minimum = config.minInSyncOfLeader(image, own);

@@ -31,7 +31,7 @@ record LagCauses(ConsoleView view, LagHistory history, Group group, List<GroupMe
     void find(Diagnosis diagnosis, List<PartitionLag> lags, Map<TopicPartition, ShareWaits> waits) {
         var facts = new GroupFacts(
                 GroupType.parse(group.type()), GroupState.parse(group.state()), members, group.isStandalone());
-        new GroupChecks(diagnosis, facts).run(view.facts(), () -> observe(lags, waits));
+        new GroupChecks(diagnosis, group.id(), facts).run(view.facts(), () -> observe(lags, waits));
     }
 
     private GroupChecks.Observation observe(List<PartitionLag> lags, Map<TopicPartition, ShareWaits> waits) {

@@ -163,8 +163,7 @@ class QueueCommandsTest {
             }
         }
         commands.run("consume replayed --group replayed -n 1");
-        assertThat(commands.run("group reset replayed --from @4 --dry-run"))
-                .containsPattern("replayed +0 +4");
+        assertThat(commands.run("group reset replayed --from @4 --dry-run")).containsPattern("replayed +0 +4");
         commands.run("topic purge replayed --before @4");
         assertThat(commands.run("consume replayed --to end"))
                 .contains("at4", "at3")

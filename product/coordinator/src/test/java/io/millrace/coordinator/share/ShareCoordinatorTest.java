@@ -82,8 +82,10 @@ class ShareCoordinatorTest {
         Redrives failed = Redrives.NONE.advancedTo(new Redrives.Position(Uuid.ONE_UUID, 0, 1));
         Redrives reloaded = Redrives.NONE.fencing(failed.epoch());
 
-        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 20, 0, List.of(), reloaded))).isEqualTo(Errors.NONE);
-        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 3, 0, List.of(), failed))).isEqualTo(Errors.FENCED_STATE_EPOCH);
+        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 20, 0, List.of(), reloaded)))
+                .isEqualTo(Errors.NONE);
+        assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 3, 0, List.of(), failed)))
+                .isEqualTo(Errors.FENCED_STATE_EPOCH);
     }
 
     @Test

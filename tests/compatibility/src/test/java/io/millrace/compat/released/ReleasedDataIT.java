@@ -57,7 +57,7 @@ class ReleasedDataIT {
     /** Feature level 8. The same contents, and a tiered topic. The folder "store" has its segments and restore points. */
     private static final String LEVEL_8 = "/released/level-8/";
 
-    /** Feature level 9. The single broker of level 8 and the first cluster of three, after their upgrade and the deletion of a topic. The cluster has the result of a rebalance. */
+    /** Feature level 9. The single broker of level 8 and the first cluster of three, after their upgrade and the deletion of a topic. The cluster has the result of a rebalance, and the queue "jobs". */
     private static final String LEVEL_9 = "/released/level-9/";
 
     /** The metadata has the URL of the store. This one is relative to the working directory, so it is valid on every machine. */
@@ -175,7 +175,11 @@ class ReleasedDataIT {
                     var third = StartedBroker.launchOn(directories.resolve("c"), "released-c", join)) {
                 List.of(first, second, third).forEach(StartedBroker::awaitReady);
                 assertThat(ClusterContents.read(new JavaClients(first.bootstrap())))
+                        .filteredOn(line -> !line.contains("jobs"))
                         .isEqualTo(expected());
+                if (version.equals(LEVEL_9)) {
+                    ReleasedQueue.assertState(first);
+                }
             }
         }
     }

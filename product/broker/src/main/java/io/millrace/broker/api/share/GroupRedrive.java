@@ -69,7 +69,9 @@ public final class GroupRedrive {
         try {
             counts = operations.call(RedriveOperation.TYPE, request);
             if (counts.remaining() > 0) {
-                problems.add(id + ": The group has too many unfinished records, or is still writing a dead letter. Let its workers finish some.");
+                problems.add(
+                        id
+                                + ": The group has too many unfinished records, or is still writing a dead letter. Let its workers finish some.");
             }
         } catch (ApiException e) {
             problems.add(id + ": " + e.getMessage());

@@ -141,6 +141,7 @@ public final class ShareChecker {
 
     private boolean isValid(Request lock) {
         return cluster.timeline().nowNanos() < lock.sentNanos() + lockNanos
+                && lock.sentNanos() > cluster.failedShareWriteNanos().getOrDefault(partition, Long.MIN_VALUE)
                 && lock.leaderEpoch() != NOT_CURRENT
                 && lock.leaderEpoch() == currentEpoch(lock.broker());
     }

@@ -4,7 +4,9 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.simulation.runtime.SimulatedNetwork;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.simulation.runtime.Trace;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -19,6 +21,7 @@ public final class Cluster {
     private final List<SimulatedHost> hosts;
     private final PlantedBug bug;
     private final BuggyCoordinators coordinators;
+    private final Map<Integer, Long> failedShareWriteNanos = new HashMap<>();
     private final Optional<SimulatedBucket> bucket;
     private final SimulatedDeadLetters deadLetters;
     private final boolean hasShareGroups;
@@ -98,6 +101,11 @@ public final class Cluster {
 
     BuggyCoordinators coordinators() {
         return coordinators;
+    }
+
+    /** The last injected failure to store the state of the share group, by partition. Its leader then loads the state again, without locks. */
+    public Map<Integer, Long> failedShareWriteNanos() {
+        return failedShareWriteNanos;
     }
 
     /** The usual duration of a flush on one host's disk. One in three disks is slow. */

@@ -51,6 +51,9 @@ final class ShareComponents {
                 var _ = shards.timer().schedule(cluster.timeline().between(0, 1_500), () -> {
                     var _ = states.submit(write);
                 });
+                cluster.trace().add("the write of a redrive times out: %s", write.partition());
+                cluster.failedShareWriteNanos()
+                        .put(write.partition().partition(), cluster.timeline().nowNanos());
                 return CompletableFuture.completedFuture(ShareStateResult.failed(Errors.NETWORK_EXCEPTION));
             }
             return states.submit(request);

@@ -139,6 +139,7 @@ final class RemoteStorageSetup {
     void openReads(BrokerConfig config, Metadata metadata, LocalLogDirs logDirs, OpenedResources opened) {
         hosted = Optional.of(logDirs.replicas());
         logDirs.logs().guardEvictions(objects);
+        copyQuota.giveWay(logDirs.logs()::readInBackground);
         Set<Path> failed = logDirs.failed();
         Path first = logDirs.directories().getFirst(); // the broker stops without this one
         var space = ReadEnvironment.Space.onDisk(

@@ -50,6 +50,11 @@ public interface LogStore extends AutoCloseable {
     /** Returns the number of damaged ranges that were found since the start. */
     long corruptBatches();
 
+    /** Counts bytes that background work has read. Returns the nanoseconds that it has to wait, to give way to producers. */
+    default long readInBackground(long bytes) {
+        return 0;
+    }
+
     /** Returns the durations of flushes by log directory. */
     default Map<Path, FlushTimes> flushTimes() {
         return Map.of();

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.LongUnaryOperator;
 
 /** Limits the rate at which all uploads of a broker read (KIP-956). Small steps keep their connections busy. Safe for any thread. */
 public final class CopyQuota {
@@ -17,10 +18,16 @@ public final class CopyQuota {
     private final LongSupplier nanoTime;
     private final LeakyBucket bucket = new LeakyBucket();
     private long waitedNanos;
+    private LongUnaryOperator waitForProducers = _ -> 0;
 
     public CopyQuota(LongSupplier bytesPerSecond, LongSupplier nanoTime) {
         this.bytesPerSecond = bytesPerSecond;
         this.nanoTime = nanoTime;
+    }
+
+    /** Adds a second limit, which returns the nanoseconds to wait after some bytes. */
+    public synchronized void giveWay(LongUnaryOperator waitNanos) {
+        waitForProducers = waitNanos;
     }
 
     /** Returns a stream that reads within the quota, and fails once the upload is stopped. */
@@ -38,7 +45,7 @@ public final class CopyQuota {
         long rate = bytesPerSecond.getAsLong();
         long waitNanos = bucket.pace(bytes, (double) rate, BURST_SECONDS, nanoTime.getAsLong());
         waitedNanos += Math.min(waitNanos, TimeUnit.SECONDS.toNanos(bytes) / rate);
-        return waitNanos;
+        return Math.max(waitNanos, waitForProducers.applyAsLong(bytes));
     }
 
     public synchronized long waitedMs() {

@@ -6,6 +6,7 @@ import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.storage.work.BackgroundRate;
 import io.millrace.storage.work.Workers;
 import io.millrace.system.LeakyBucket;
 import java.io.IOException;
@@ -38,6 +39,7 @@ public final class LogCleaner {
 
     private final Supplier<Collection<SegmentedLog>> logs;
     private final Workers workers;
+    private final BackgroundRate background;
     private volatile CleanerConfig config;
     private volatile CleanerConfig nextConfig;
     private final LeakyBucket throttle = new LeakyBucket();
@@ -62,7 +64,9 @@ public final class LogCleaner {
     private record Candidate(SegmentedLog log, CleanableRange range, CleanableLog cleanable) {}
 
     /** @param logs returns the open logs */
-    public LogCleaner(CleanerConfig config, Supplier<Collection<SegmentedLog>> logs, Workers workers) {
+    public LogCleaner(
+            CleanerConfig config, Supplier<Collection<SegmentedLog>> logs, Workers workers, BackgroundRate background) {
+        this.background = background;
         this.config = config;
         this.nextConfig = config;
         this.logs = logs;
@@ -149,7 +153,9 @@ public final class LogCleaner {
     /** Waits as long as the limit for all threads requires. */
     void throttle(long bytes, BooleanSupplier mustStop) {
         long startNanos = System.nanoTime();
-        long waitNanos = throttle.pace((double) bytes, config.maxBytesPerSecond(), BURST_SECONDS, startNanos);
+        long waitNanos = Math.max(
+                background.take(bytes, startNanos),
+                throttle.pace((double) bytes, config.maxBytesPerSecond(), BURST_SECONDS, startNanos));
         for (long left = waitNanos;
                 left > 0 && !mustStop.getAsBoolean();
                 left = waitNanos - (System.nanoTime() - startNanos)) {

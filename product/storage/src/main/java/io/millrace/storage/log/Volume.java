@@ -8,6 +8,7 @@ import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.OpenFiles;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.log.LogState.Refusal;
+import io.millrace.storage.work.BackgroundRate;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -59,6 +60,7 @@ public final class Volume {
     private final AtomicReference<@Nullable Consumer<Throwable>> onFailure = new AtomicReference<>();
     private final AtomicLong lastTemporaryFailureMs = new AtomicLong();
 
+    private final AtomicLong appendedBytes = new AtomicLong();
     private final FlushTimes flushTimes = new FlushTimes();
     private volatile DamageReports damageReports = DamageReports.NONE;
     private volatile boolean shortOfSpace;
@@ -240,6 +242,11 @@ public final class Volume {
         return flushTimes;
     }
 
+    public BackgroundRate.Totals totals() {
+        return new BackgroundRate.Totals(
+                appendedBytes.get(), flushTimes.buckets().stream().reduce(0L, Long::sum), flushTimes.totalNanos());
+    }
+
     public KafkaStorageException offline() {
         return new KafkaStorageException("the log directory " + path + " is offline", failure.get());
     }
@@ -282,6 +289,7 @@ public final class Volume {
 
     /** Accounts for bytes that are about to be written. Returns false if they would use the reserve. */
     public boolean takesSpace(int bytes) {
+        appendedBytes.addAndGet(bytes);
         if (remainingSpace.addAndGet(-bytes) < 0 && !shortOfSpace) {
             checkSpace();
         }

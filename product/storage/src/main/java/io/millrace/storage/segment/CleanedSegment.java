@@ -19,6 +19,9 @@ public final class CleanedSegment {
     public static final List<String> SUFFIXES =
             List.of(SegmentName.LOG, SegmentName.OFFSET_INDEX, SegmentName.TIME_INDEX, SegmentName.TXN_INDEX);
 
+    /** The flushes of producers wait behind this in the disk's queue. */
+    private static final int UNFLUSHED_BYTES_MAX = 2 << 20;
+
     private static final int BUFFER_BYTES = 256 * 1024;
 
     private final OpenFiles files;
@@ -30,6 +33,7 @@ public final class CleanedSegment {
     private final FileChannel channel;
     private final ByteBuffer buffer = ByteBuffer.allocate(BUFFER_BYTES);
     private final OutputStream output = new BufferedOutput();
+    private int unflushedBytes;
     private int size;
 
     /** Creates the files. Those of an earlier attempt are overwritten. */
@@ -135,7 +139,12 @@ public final class CleanedSegment {
 
     private void writeBuffered() throws IOException {
         buffer.flip();
+        unflushedBytes += buffer.remaining();
         Utils.writeFully(channel, buffer);
+        if (unflushedBytes >= UNFLUSHED_BYTES_MAX) {
+            channel.force(false);
+            unflushedBytes = 0;
+        }
         buffer.clear();
     }
 

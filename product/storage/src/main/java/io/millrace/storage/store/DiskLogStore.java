@@ -30,6 +30,7 @@ import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.repair.LogRepairer;
 import io.millrace.storage.retention.RetentionSweep;
+import io.millrace.storage.work.BackgroundRate;
 import io.millrace.storage.work.Workers;
 import io.millrace.system.IoConsumer;
 import java.io.IOException;
@@ -58,6 +59,7 @@ public final class DiskLogStore implements LogStore {
     private final LogDirMoves moves;
     private final LogDirRequests requests;
     private final RetentionSweep retention;
+    private final BackgroundRate background = new BackgroundRate();
     private final LogCleaner cleaner;
     private final ProducerEviction producerEviction;
     private final CheckRunner checker;
@@ -73,7 +75,7 @@ public final class DiskLogStore implements LogStore {
         this.logs = new OpenLogs(directories, placement, moves, config.configs(), workers.blocking());
         this.requests = new LogDirRequests(config, directories, placement, logs, moves);
         this.retention = new RetentionSweep(directories, logs, config);
-        this.cleaner = new LogCleaner(config.cleaner(), logs::all, workers);
+        this.cleaner = new LogCleaner(config.cleaner(), logs::all, workers, background);
         this.producerEviction = new ProducerEviction(config.producers());
         this.checker = new CheckRunner(directories, logs, config, workers.blocking());
         directories.all().forEach(directory -> directory.volume().reportDamageTo(checker));
@@ -170,6 +172,11 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
+    public long readInBackground(long bytes) {
+        return background.take(bytes, System.nanoTime());
+    }
+
+    @Override
     public Map<Path, FlushTimes> flushTimes() {
         return directories.all().stream()
                 .map(LogDirectory::volume)
@@ -232,6 +239,10 @@ public final class DiskLogStore implements LogStore {
             directory.volume().checkSpace();
             directory.workers().maintenance().deleteDue();
         }
+        directories.all().stream()
+                .map(directory -> directory.volume().totals())
+                .reduce(BackgroundRate.Totals::plus)
+                .ifPresent(background::update);
         requests.continueMoves();
         moves.wakeAll();
         checker.tick();

@@ -23,6 +23,7 @@ import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimFault;
 import io.millrace.storage.sim.SimOp;
 import io.millrace.storage.sim.SimulatedCrash;
+import io.millrace.storage.work.BackgroundRate;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -396,7 +397,8 @@ class CompactionTest {
             store.settle(log);
             logs.add(((RelocatableLog) log).current());
         }
-        LogCleaner cleaner = new LogCleaner(CompactionStore.cleaner(2), () -> logs, store.workers);
+        LogCleaner cleaner =
+                new LogCleaner(CompactionStore.cleaner(2), () -> logs, store.workers, new BackgroundRate());
         CleanerRun first = next(cleaner);
         CleanerRun second = next(cleaner);
         assertThat(List.of(first.log(), second.log())).containsExactlyInAnyOrderElementsOf(logs);

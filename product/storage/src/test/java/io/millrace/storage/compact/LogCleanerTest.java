@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.sim.ManualWorkers;
+import io.millrace.storage.work.BackgroundRate;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -12,7 +13,11 @@ class LogCleanerTest {
     private final AtomicInteger polls = new AtomicInteger();
 
     private static LogCleaner cleaner(double bytesPerSecond) {
-        return new LogCleaner(new CleanerConfig(0, bytesPerSecond, 1 << 20, 0.9, 1), List::of, new ManualWorkers());
+        return new LogCleaner(
+                new CleanerConfig(0, bytesPerSecond, 1 << 20, 0.9, 1),
+                List::of,
+                new ManualWorkers(),
+                new BackgroundRate());
     }
 
     @Test

@@ -51,8 +51,16 @@ class HttpReadTest {
         return "GET /v1/topics/" + topic + "/records?" + query;
     }
 
-    private static JsonNode page(String topic, String query) throws IOException {
-        return api.call(200, get(topic, query));
+    /** Asks again if a busy broker has ended the page for lack of time. */
+    private static JsonNode page(String topic, String query) {
+        return Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> api.call(200, get(topic, query)),
+                        page -> !page.get("more").asBoolean()
+                                || (query + '&')
+                                        .contains("limit=" + page.get("records").size() + '&'));
     }
 
     private static String after(JsonNode page) {

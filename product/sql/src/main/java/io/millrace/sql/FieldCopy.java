@@ -13,10 +13,10 @@ import org.jspecify.annotations.Nullable;
 /** Copies the fields that a query uses from one JSON value, and compares them with their {@link Shape}. A null shape stands for a part that needs no type. */
 final class FieldCopy {
     /** A DOUBLE holds all integers with so many digits. */
-    static final int SAFE_INTEGER_DIGITS = 15;
+    private static final int SAFE_INTEGER_DIGITS = 15;
 
     /** A fraction with more digits was not printed from a DOUBLE. */
-    static final int DOUBLE_DIGITS = 17;
+    private static final int DOUBLE_DIGITS = 17;
 
     private final JsonParser json;
     private final @Nullable String place;

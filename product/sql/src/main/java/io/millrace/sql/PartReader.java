@@ -49,7 +49,6 @@ final class PartReader {
     private final RecordDecoding decoding;
     private final Decoding chosen;
     private final Shape shape;
-    private final ScalarCopy.Field namedFields;
     private int widenings;
 
     PartReader(RecordPart part, RecordDecoding decoding, TableUse use) {
@@ -61,7 +60,6 @@ final class PartReader {
         use.paths().stream()
                 .filter(path -> path.getFirst().equals(part.label()))
                 .forEach(path -> shape.use(path.subList(1, path.size())));
-        this.namedFields = new ScalarCopy.Field(shape);
     }
 
     RecordPart part() {
@@ -101,11 +99,7 @@ final class PartReader {
             boolean isPlainJson = (chosen == Decoding.AUTO || chosen == Decoding.JSON)
                     && startsObject(bytes)
                     && part.idHeader(record.headers()) == null;
-            if (!isPlainJson) {
-                return decode(bytes, record);
-            }
-            String scalars = ScalarCopy.copy(bytes, namedFields);
-            return scalars != null ? scalars : copy(bytes, DeclaredType.NONE, record);
+            return isPlainJson ? copy(bytes, DeclaredType.NONE, record) : decode(bytes, record);
         } catch (JsonProcessingException e) {
             throw new SchemaMismatchException(
                     "It is not valid JSON: "

@@ -100,10 +100,6 @@ final class Shape {
         return element;
     }
 
-    Stream<Shape> fields() {
-        return fields.values().stream();
-    }
-
     Shape addElement() {
         Shape added = Objects.requireNonNullElseGet(element, () -> new Shape(this, TableUse.ELEMENT));
         element = added;

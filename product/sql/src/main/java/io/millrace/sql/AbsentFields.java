@@ -43,6 +43,10 @@ final class AbsentFields {
     /** The mistake that the user has to see, instead of one about absent fields. */
     private static final Pattern UNRELATED = Pattern.compile("Catalog Error|Binder Error: (Referenced|.*GROUP BY)");
 
+    /** Of the functions of text, only repeat takes an untyped argument for a BLOB, which would turn the text beside it into bytes. */
+    private static final String UNTYPED_REPEAT =
+            "CREATE OR REPLACE TEMP MACRO repeat(s " + UNTYPED + ", n) AS NULL, (s, n) AS system.main.repeat(s, n)";
+
     /** @param added the names of fields that only the query has */
     record Views(String statements, List<String> added) {}
 
@@ -53,6 +57,9 @@ final class AbsentFields {
     AbsentFields(Engine engine, Query query) {
         this.engine = engine;
         this.query = query;
+        if (query.tree().findValuesAsText("function_name").contains("repeat")) {
+            engine.execute(UNTYPED_REPEAT);
+        }
     }
 
     /**

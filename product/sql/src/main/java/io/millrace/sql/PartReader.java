@@ -71,6 +71,10 @@ final class PartReader {
         return widenings;
     }
 
+    boolean hasField(String name) {
+        return shape.hasName(name);
+    }
+
     synchronized String type(String unknown) {
         return shape.type(unknown);
     }

@@ -32,7 +32,7 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
         }
         JsonNode tree = parsed.path("statements").path(0).path("node");
         var query = new Query(text, tree, TableFinder.find(text, tree));
-        FileTables.refusePipes(query);
+        FileTables.refusePipes(engine, query);
         return query;
     }
 

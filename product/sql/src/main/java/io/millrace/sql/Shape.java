@@ -123,7 +123,7 @@ final class Shape {
         return field;
     }
 
-    private boolean hasName(String wanted) {
+    boolean hasName(String wanted) {
         return fields.values().stream().anyMatch(field -> field.name.equalsIgnoreCase(wanted));
     }
 

@@ -28,14 +28,15 @@ public final class TopicQuery {
 
     private final Query query;
     private final List<TopicTable> tables;
-    private final QuotedNumbers quotedNumbers;
+    private final TextRounding textRounding;
     private final AbsentFields absentFields;
     private List<String> addedFields = List.of();
+    private List<String> roundingWarnings = List.of();
 
     /** @param skipsUndecodable otherwise such a record fails the query */
     public TopicQuery(Engine engine, Query query, RecordDecoding decoding, boolean skipsUndecodable) {
         this.query = query;
-        this.quotedNumbers = new QuotedNumbers(engine, query);
+        this.textRounding = new TextRounding(engine, query);
         this.absentFields = new AbsentFields(engine, query);
         int threads = Collections.disjoint(ORDERED, query.tree().findValuesAsText("function_name")) ? THREADS_MAX : 1;
         tables = query.tables().stream()
@@ -57,6 +58,8 @@ public final class TopicQuery {
                 attempt(work);
                 inferUnreadTables();
                 if (!isOutdated()) {
+                    // A late record can give text to a field without values, which leaves the view unchanged.
+                    roundingWarnings = textRounding.check(tables);
                     return;
                 }
             } catch (QueryException e) {
@@ -97,7 +100,7 @@ public final class TopicQuery {
         try {
             tables.forEach(TopicTable::bind);
             runWithAbsentFields(() -> {
-                quotedNumbers.requireExact(tables);
+                roundingWarnings = textRounding.check(tables);
                 work.run();
             });
             tables.forEach(TopicTable::rethrowFailure);
@@ -165,6 +168,8 @@ public final class TopicQuery {
         for (WarningKind kind : kinds) {
             tables.forEach(table -> table.warnings(kind, warnings::add));
             if (kind == WarningKind.UNEXPECTED_TYPE) {
+                warnings.addAll(roundingWarnings);
+                AmbiguousSortKeys.warnings(query, tables).forEach(warnings::add);
                 addedFields.forEach(name -> warnings.add("The nested field '" + name
                         + "' is NULL in the records that lack it. If all should have it, check its spelling."));
             }

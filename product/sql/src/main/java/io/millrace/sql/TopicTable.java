@@ -107,9 +107,17 @@ final class TopicTable {
         return !viewText().equals(view);
     }
 
+    boolean hasField(String part, String name) {
+        return readers.stream().anyMatch(reader -> reader.part().label().equals(part) && reader.hasField(name));
+    }
+
     String viewText() {
+        return viewText(complete);
+    }
+
+    String viewText(boolean asComplete) {
         // The type NULL fits every expression, but DuckDB reads no records for a condition on it.
-        String unknown = complete ? "\"NULL\"" : "VARCHAR";
+        String unknown = asComplete ? "\"NULL\"" : "VARCHAR";
         List<String> columns = new ArrayList<>();
         for (PartReader reader : readers) {
             String name = reader.part().label();

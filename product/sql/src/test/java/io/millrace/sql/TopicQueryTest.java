@@ -67,9 +67,12 @@ class TopicQueryTest {
                 "HAVING sum(value.n) > '1.5'",
                 "WHERE CASE value.n WHEN '1.5' THEN true END",
                 "JOIN '" + file + "' ON p.id = '1.5'",
+                "JOIN '" + file + "' ON p.id = '1.5' AND filename <> ''",
                 ", read_csv('" + file + "') f(x) WHERE f.x = 2 AND value.n = '1.5'")) {
             expectFailure("SELECT count(*) FROM u " + rest, "would be rounded", "without quotes");
         }
+        Files.writeString(file, "id,filename\n2,a\n");
+        expect("SELECT filename FROM read_csv(['" + file + "']) WHERE id = 2", "a");
         expect(
                 "SELECT value.s = '1.5', value.n = '2.0', value.d > '0.5', '1.6'::INT, CAST('1.6' AS INT) FROM u",
                 "true,true,true,2,2");
@@ -79,8 +82,56 @@ class TopicQueryTest {
     }
 
     @Test
+    void warnsOfTextThatIsComparedWithIntegers() {
+        topics.add("u", 0, 0, "2", utf8("{'n':2,'s':'2'}"));
+        for (String rest : List.of(
+                "WHERE value.s = value.n",
+                "WHERE key = value.n",
+                "WHERE value.s IN (2, 3)",
+                "WHERE (valueText->>'s') = 2",
+                "JOIN (SELECT 2 AS key) USING (key)",
+                "JOIN latest.u l ON l.key = u.value.n")) {
+            expect("SELECT count(*) FROM u " + rest, "1");
+            expectWarning("compares text", "::DOUBLE");
+        }
+        expect(
+                "SELECT CAST(l.key AS INT) = 2, l.value.n = '2', TRY_CAST(l.value.s AS INT) FROM u JOIN latest.u l ON l.key::BIGINT = u.value.n",
+                "true,true,2");
+        assertThat(topics.warnings).isEmpty();
+        expect("SELECT key::INT AS k, [x::INT FOR x IN ['1']] FROM u WHERE k = 2", "2,[1]");
+        assertThat(topics.warnings).isEmpty();
+        fill(3_000);
+        topics.values("t", "{'late':'1.5','unset':null}");
+        expect("SELECT count(*) FROM t WHERE value.unset = 2", "0");
+        assertThat(topics.warnings).isEmpty();
+        topics.query("SELECT count(*) FROM t WHERE value.late = 2");
+        expectWarning("compares text (late)");
+    }
+
+    @Test
+    void warnsOfSortKeysThatLookLikeSelectedFields() {
+        topics.values("t", "{'time':1,'key':2}");
+        for (String sql : List.of(
+                "SELECT value.time FROM t ORDER BY time",
+                "FROM (SELECT value.* FROM t ORDER BY TIME LIMIT 1)",
+                "SELECT DISTINCT ON (key) t.value.key FROM t")) {
+            topics.query(sql);
+            expectWarning("not the selected field");
+        }
+        for (String sql : List.of(
+                "SELECT value.* FROM t ORDER BY value.time, t.time, t.offset, partition",
+                "SELECT value.time AS time, t.key FROM t ORDER BY time, key",
+                "SELECT time, value.time FROM t ORDER BY time")) {
+            topics.query(sql);
+            assertThat(topics.warnings).as(sql).isEmpty();
+        }
+    }
+
+    @Test
     void refusesFilesThatCanBeReadOnlyOnce() {
-        expectFailure("FROM read_csv('/dev/null')", "/dev/null is a pipe or device");
+        for (String name : List.of("'/dev/null'", "\"/dev/null\"", "'/dev/' || 'null'", "['/dev/null']")) {
+            expectFailure("FROM read_csv(" + name + ')', "/dev/null is a pipe or device");
+        }
     }
 
     @Test

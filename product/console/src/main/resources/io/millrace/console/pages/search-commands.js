@@ -13,6 +13,8 @@ const FUNCTIONS = new Map(Object.entries({
 }));
 /** In CEL, null differs from every text. Fields cannot be compared like these variables, because an absent one does not match. */
 const NULLABLE = /^(key|value)(Text)?$/;
+/** Text that SQL converts if the field is a number or a boolean. */
+const CONVERTIBLE = /(["'])\s*([+-]?\.?\d[\d._e+-]*|true|false|yes|no|[tfyn])\s*\1/i;
 const UNCHANGED = /^(key|value|keyText|valueText|headers|partition|true|false|\.[A-Za-z_]\w*|\d[\d.]*|[()\]])$/;
 
 /** @param {string} text */
@@ -97,6 +99,9 @@ export function showCommands(search, columns) {
     query ? section('SQL', query) : note('This filter cannot be written as SQL automatically. Comparisons of fields with text and numbers can.'),
     query && /<>|NOT \(/.test(query)
       && note('SQL treats null fields like absent ones, so <> and NOT can select other records than the filter. IS DISTINCT FROM includes both.'),
+    query && CONVERTIBLE.test(search.filter)
+      && note("In SQL, '1' also matches the number 1, and 'true' the boolean. To match only text in value.NAME of plain JSON, add"
+        + " AND json_type(valueText, '$.NAME') = 'VARCHAR'."),
     query && search.text && note('valueText is not decoded. For Avro and Protobuf, write to_json(value) instead.'),
     note('Add --context or --bootstrap for a broker other than 127.0.0.1:9092.'),
     h('div', { class: 'row' }, button('Close', () => { opened.close(); })));

@@ -26,6 +26,7 @@ public final class Notices {
     private final Map<Kind, Long> toldNanos = new EnumMap<>(Kind.class);
     private final Map<Kind, Supplier<String>> pending = new EnumMap<>(Kind.class);
     private final Set<String> warnings = new HashSet<>();
+    private final Set<String> missingFields = new HashSet<>();
     private String role = "";
     private long skipped;
 
@@ -47,6 +48,13 @@ public final class Notices {
     /** Warnings that differ only in the record that they name count as one. */
     void once(String warning) {
         if (warnings.size() < WARNINGS_MAX && warnings.add(warning.replaceFirst("offset \\d+ of partition \\d+", ""))) {
+            user.accept(warning);
+        }
+    }
+
+    /** Ignores the limit of other warnings, because the field may be a misspelled mask. The names in the query bound their number. */
+    void missingField(String warning) {
+        if (missingFields.add(warning)) {
             user.accept(warning);
         }
     }

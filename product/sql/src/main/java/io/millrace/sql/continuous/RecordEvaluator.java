@@ -66,9 +66,14 @@ final class RecordEvaluator {
 
     void run(List<ConsumerRecord<byte[], byte[]>> records, RowSink output) {
         List<Row> rows = new ArrayList<>();
-        RecordTypes.group(table, evaluation.decoding(), records)
-                .forEach((type, alike) -> rows.addAll(evaluateOrBlame(type, alike)));
-        checkFieldsOnce(records);
+        var groups = RecordTypes.group(table, evaluation.decoding(), records);
+        groups.forEach((type, alike) -> rows.addAll(evaluateOrBlame(type, alike)));
+        groups.remove(RecordTypes.UNDECODABLE);
+        if (!hasCheckedFields
+                && groups.values().stream().flatMap(List::stream).anyMatch(entry -> entry.value() != null)) {
+            hasCheckedFields = true;
+            checkFields(records);
+        }
         rows.sort(LOG_ORDER);
         var sources = records.stream()
                 .sorted(Comparator.comparingInt(ConsumerRecord::partition))
@@ -84,16 +89,13 @@ final class RecordEvaluator {
     }
 
     /** A misspelled name would otherwise filter out all records, or leave a field unmasked, without notice. */
-    private void checkFieldsOnce(List<ConsumerRecord<byte[], byte[]>> records) {
-        if (!hasCheckedFields && records.stream().anyMatch(entry -> entry.value() != null)) {
-            hasCheckedFields = true;
-            Set<List<String>> named = Stream.concat(table.paths().stream(), plan.impliedFields().stream())
-                    .filter(path -> !path.getLast().startsWith(RecordPlan.PREFIX))
-                    .collect(Collectors.toSet());
-            new RecordTypes(new TableUse(table.topic(), false, named), evaluation.decoding())
-                    .missingFields(records)
-                    .forEach(evaluation.notices()::once);
-        }
+    private void checkFields(List<ConsumerRecord<byte[], byte[]>> records) {
+        Set<List<String>> named = Stream.concat(table.paths().stream(), plan.impliedFields().stream())
+                .filter(path -> !path.getLast().startsWith(RecordPlan.PREFIX))
+                .collect(Collectors.toSet());
+        new RecordTypes(new TableUse(table.topic(), false, named), evaluation.decoding())
+                .missingFields(records)
+                .forEach(evaluation.notices()::missingField);
     }
 
     private void send(Row row, ConsumerRecord<byte[], byte[]> source, RowSink output) {

@@ -30,7 +30,7 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
     static final String PREFIX = "millrace:";
 
     /** A field that turns a tombstone or an empty object into a STRUCT. */
-    private static final String PLACEHOLDER = PREFIX + "none";
+    static final String PLACEHOLDER = PREFIX + "none";
 
     private static final Set<String> EDITS = Set.of("struct_update", "struct_insert");
     private static final List<String> PARTS = List.of(RowEncoding.KEY, RowEncoding.VALUE, RowEncoding.HEADERS);
@@ -75,10 +75,16 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
         return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, impliedFields(items), editsValue);
     }
 
-    /** A placeholder in the result of {@code struct_insert} is always followed by an inserted field. */
     @Nullable
     String withoutPlaceholders(@Nullable String json) {
-        return json == null || impliedFields.isEmpty() ? json : json.replace('"' + PLACEHOLDER + "\":null,", "");
+        return impliedFields.isEmpty() ? json : removePlaceholders(json);
+    }
+
+    static @Nullable String removePlaceholders(@Nullable String json) {
+        String field = '"' + PLACEHOLDER + "\":null";
+        return json == null || !json.contains(field)
+                ? json
+                : json.replace(field + ',', "").replace(',' + field, "").replace('{' + field, "{");
     }
 
     /** The star of the topic stands for the parts of a record. */
@@ -106,7 +112,7 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
         return parts.values().stream();
     }
 
-    private static Set<List<String>> impliedFields(List<ObjectNode> items) {
+    static Set<List<String>> impliedFields(List<? extends JsonNode> items) {
         Set<List<String>> paths = new LinkedHashSet<>();
         for (JsonNode item : items) {
             addUpdatedFields(item, paths);

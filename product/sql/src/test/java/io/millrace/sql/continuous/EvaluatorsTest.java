@@ -185,6 +185,36 @@ class EvaluatorsTest {
     }
 
     @Test
+    void warnsOfMisspelledMaskAfterSkippedRecordsAndManyWarnings() {
+        IntStream.range(0, 100).forEach(i -> evaluation.notices().once("warning " + i));
+        RecordEvaluator evaluator = evaluator("SELECT value.* EXCLUDE (emial) FROM t");
+        evaluator.run(records("text"), this::send);
+        evaluator.run(records("{'email':'a','unset':null}"), this::send);
+        assertThat(String.join(" ", told)).contains("value.emial is NULL").doesNotContain("unset");
+    }
+
+    @Test
+    void windowWithoutMaskedFieldContinuesWithWarning() {
+        var evaluator = new WindowEvaluator(evaluation, Query.parse(engine, "SELECT value.* EXCLUDE (m, E) FROM t"));
+        for (var entry : records("{'n':1,'m':2,'e':3}", "{'n':2,'e':3}", "{'m':2,'e':3}", "{}", null)) {
+            evaluator.run(RecordSource.of(List.of(entry)), 0, 1_000, this::send);
+        }
+        assertThat(sent)
+                .map(row -> row.replaceFirst(".*Z'", ""))
+                .containsExactly(",'n':1} []", ",'n':2} []", "} []", "} []", "} []");
+        assertThat(told).hasSize(2).first().asString().contains("value.m is NULL");
+    }
+
+    @Test
+    void repeatOfAbsentFieldIsNotBytes() {
+        assertThat(run(
+                        "SELECT coalesce(repeat(value.a, 2), 'none') AS r, repeat([1], 2) AS l, repeat('*', 2) AS s FROM t",
+                        records("{}", "{'a':'x'}")))
+                .containsExactly(
+                        "0 null {'r':'none','l':[1,1],'s':'**'} []", "1 null {'r':'xx','l':[1,1],'s':'**'} []");
+    }
+
+    @Test
     void windowsNameSkippedRecordsBesideOtherWarnings() {
         var evaluator = new WindowEvaluator(evaluation, Query.parse(engine, "SELECT max(value.typo) FROM t"));
         evaluator.run(RecordSource.of(records("{'n':1}", "text")), 0, 1_000, this::send);

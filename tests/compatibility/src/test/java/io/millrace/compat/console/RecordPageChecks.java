@@ -179,7 +179,7 @@ abstract class RecordPageChecks {
             }
         }
         browser.open(address + "#/messages/" + topic + "?columns=value.payload.name,headers.trace&text=payload");
-        browser.enter("Filter (CEL)", "value.payload.name.startsWith(\"it's $H\") && offset >= 0 && key != 'k'");
+        browser.enter("Filter (CEL)", "value.payload.name.startsWith(\"it's $H\") && offset >= 0 && key != '1'");
         browser.press("Read");
         browser.awaitText("1 found, 2 read");
         browser.enter("Add column", "value.payload.\"row.id\"");
@@ -187,6 +187,7 @@ abstract class RecordPageChecks {
         assertThat(browser.evaluate("location.hash").asText()).contains("row.id");
 
         browser.press("Copy as command");
+        browser.awaitText("also matches the number 1");
         for (int index = 0; index < 2; index++) {
             String command = browser.evaluate("document.querySelectorAll('dialog pre')[" + index + "].textContent")
                     .asText();

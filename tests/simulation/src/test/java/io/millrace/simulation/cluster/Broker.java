@@ -32,6 +32,7 @@ import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +100,12 @@ public final class Broker {
                 new ControllerTasks.Settings(SESSION_TIMEOUT_NANOS, true, 2 * SESSION_TIMEOUT_NANOS, REPAIR),
                 host.clock()::nanoTime);
         balancing = new BalanceTask(metadata, controllerTasks, process.blocking(), BALANCE_PERIOD_NANOS);
-        components = new BrokerComponents(cluster, host, process, metadata);
+        try {
+            components = new BrokerComponents(cluster, host, process, metadata);
+        } catch (UncheckedIOException e) {
+            kill(); // it has joined the quorum already
+            throw e;
+        }
         dispatcher = new RequestDispatcher(components.handlers());
         decoder = new RequestDecoder(dispatcher.registry());
     }

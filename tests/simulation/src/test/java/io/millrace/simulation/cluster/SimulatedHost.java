@@ -7,6 +7,9 @@ import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.simulation.runtime.HostClock;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.storage.sim.SimDisk;
+import io.millrace.system.OsError;
+import java.io.UncheckedIOException;
+import java.util.Objects;
 import java.util.Random;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -83,13 +86,24 @@ public final class SimulatedHost {
         return broker;
     }
 
-    /** Starts the broker unless it is running, or the host is lost. */
+    /** Starts the broker unless it is running, or the host is lost. A start that fails on a full disk is repeated later. */
     public void start() {
-        if (broker == null && !lostForGood) {
-            cluster.trace().add("broker %d starts, possible loss: %s", id, loss);
-            broker = new Broker(cluster, this);
-            broker.start();
+        if (broker != null || lostForGood) {
+            return;
         }
+        cluster.trace().add("broker %d starts, possible loss: %s", id, loss);
+        try {
+            broker = new Broker(cluster, this);
+        } catch (UncheckedIOException e) {
+            if (OsError.of(Objects.requireNonNull(e.getCause())) != OsError.NO_SPACE) {
+                throw e;
+            }
+            cluster.trace().add("broker %d cannot start: its disk is full", id);
+            disk = disk.afterKill();
+            cluster.timeline().after(Timeline.SECONDS, this::start);
+            return;
+        }
+        broker.start();
     }
 
     /** Ends the broker, which never starts again. Its records are gone. */

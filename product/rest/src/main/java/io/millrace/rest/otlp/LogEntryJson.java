@@ -2,6 +2,7 @@ package io.millrace.rest.otlp;
 
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
@@ -19,7 +20,11 @@ final class LogEntryJson {
     /** Newer than the classes in kafka-clients. */
     static final int EVENT_NAME_FIELD = 12;
 
-    private static final JsonFactory FACTORY = new JsonFactory();
+    /** Writes emoji without escapes, so that a search in the text finds them. */
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
+            .build();
+
     private static final long NANOS_PER_SECOND = 1_000_000_000;
 
     private LogEntryJson() {}

@@ -60,7 +60,13 @@ class OtlpUploadTest {
     @Test
     void replacesInvalidUtf8AndUnpairedSurrogatesInJson() throws IOException {
         assertThat(decodeJson("{'body':{'stringValue':'café \\ud83d\\ude00\\ud83d'}}"))
-                .startsWith("{'body':'caf\uFFFD \\uD83D\\uDE00\uFFFD',");
+                .startsWith("{'body':'caf\uFFFD 😀\uFFFD',");
+    }
+
+    @Test
+    void storesEmojiWithoutEscapesInLongTexts() throws IOException {
+        assertThat(decodeJson("{'body':{'stringValue':'" + "a\\ud83d\\ude00".repeat(5_000) + "'}}"))
+                .startsWith("{'body':'" + "a😀".repeat(5_000) + "',");
     }
 
     @Test

@@ -105,7 +105,11 @@ class HttpQueueTest {
         assertThat(valuesOf(receive("once", "wait=100ms"))).isEmpty();
         api.call(400, "POST /v1/queues/once/accept?receipt=x");
         api.call(400, "POST /v1/queues/once/accept");
-        for (String body : List.of("{\"receipts\":\"x\"}", "[\"x\"]", "{\"receipts\":[],\"lockMs\":600000}")) {
+        for (String body : List.of(
+                "{\"receipts\":\"x\"}",
+                "[\"x\"]",
+                "{\"receipts\":[],\"lockMs\":600000}",
+                "{\"receipts\":[\"x\"],\"receipts\":[]}")) {
             api.open("ann", settling("once", "extend", first), body).json(400);
         }
     }

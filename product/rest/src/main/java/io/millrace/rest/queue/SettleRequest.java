@@ -33,8 +33,9 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Accepts, releases, rejects or extends the records of some receipts. The response is 200 only if that is durable for all of them. */
 record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
     private static final int BODY_BYTES_MAX = 64 << 10;
-    private static final ObjectReader JSON =
-            new JsonMapper().reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader JSON = new JsonMapper()
+            .reader()
+            .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
     private String group() {
         return call.http().parameter("group");

@@ -194,7 +194,7 @@ public final class ControllerTasks {
     /** Fences brokers, elects preferred leaders and repairs replica sets where that is due. */
     public void tick() {
         for (ChangeBrokerState fencing : nextFencing()) {
-            LOG.warn("Fencing broker {}: no heartbeat within its session timeout", fencing.brokerId());
+            LOG.warn("Fencing broker {}: it has stopped, or its session has timed out", fencing.brokerId());
             var _ = log.submit(fencing, term)
                     .whenComplete((applied, failure) -> withLock(() -> pendingFencing.remove(fencing)));
         }

@@ -11,9 +11,9 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
-import io.netty.util.concurrent.ImmediateExecutor;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -29,17 +29,18 @@ final class BrokerAuthClient extends ChannelInboundHandlerAdapter {
     private final ByteBuf proof = Unpooled.buffer(BrokerTls.GREETING_BYTES, BrokerTls.GREETING_BYTES);
     private boolean encrypted;
 
-    private BrokerAuthClient(BrokerTls tls) {
+    private BrokerAuthClient(BrokerTls tls, Executor handshakes) {
         this.tls = tls;
-        this.handler = new TlsHandler(tls.engine(), ImmediateExecutor.INSTANCE);
+        this.handler = new TlsHandler(tls.engine(), handshakes);
         handler.setHandshakeTimeoutMillis(TIMEOUT_MS);
     }
 
     /**
      * Puts a connection behind TLS. Completes when both ends are authenticated. If that fails, the channel is closed.
      */
-    static CompletableFuture<Void> authenticate(BrokerTls tls, Channel channel, BrokerConnection connection) {
-        BrokerAuthClient client = new BrokerAuthClient(tls);
+    static CompletableFuture<Void> authenticate(
+            BrokerTls tls, Executor handshakes, Channel channel, BrokerConnection connection) {
+        BrokerAuthClient client = new BrokerAuthClient(tls, handshakes);
         channel.pipeline()
                 .addLast(client.handler)
                 .addLast(client)

@@ -81,6 +81,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     /** Resolving a host name can block. */
     private final Executor resolver = new BlockingPool("broker-address", BlockingPool.MANY_TASKS);
 
+    /** On an event loop, a TLS handshake would hold up the replication from all its brokers. */
+    private final Executor handshakes = new BlockingPool("broker-tls", 2);
+
     /** Also has the channels that are still connecting. */
     private final ChannelGroup channels = new DefaultChannelGroup(ImmediateEventExecutor.INSTANCE);
 
@@ -317,7 +320,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     private CompletableFuture<Void> authenticate(int brokerId, Channel channel, BrokerConnection connection) {
         if (tls != null) {
-            return BrokerAuthClient.authenticate(tls, channel, connection);
+            return BrokerAuthClient.authenticate(tls, handshakes, channel, connection);
         }
         return key != null && connection.isAuthenticated()
                 ? BrokerKeyClient.authenticate(brokerId == thisBrokerId ? key::proofForItself : key::proof, channel)

@@ -87,7 +87,7 @@ final class QuorumPeer implements Closeable {
     void start() throws IOException {
         role.start();
         var _ = network.listen();
-        role.tick();
+        role.tick(view());
     }
 
     private CompletableFuture<byte[]> announce(String peer, String address) {
@@ -134,9 +134,10 @@ final class QuorumPeer implements Closeable {
     }
 
     void tick(long nowNanos) {
-        role.tick();
+        QuorumView view = view();
+        role.tick(view);
         role.raft().ifPresent(node -> node.tick(nowNanos));
-        absence.update(view(), applied.get().term(), role.timeouts().areRequestsSlow(), nowNanos)
+        absence.update(view, applied.get().term(), role.timeouts().areRequestsSlow(), nowNanos)
                 .ifPresent(LOG::warn);
         if (hasObservers()) {
             Map<String, String> brokers = QuorumMember.addresses(applied.get().image());

@@ -229,7 +229,7 @@ final class QuorumRole implements Closeable {
         observer.announced(leader, announcement.term());
         if (!observer.isRunning()) {
             isAnnounced = true;
-            tick();
+            tick(view());
         }
     }
 
@@ -239,13 +239,13 @@ final class QuorumRole implements Closeable {
     }
 
     /** Starts a change that is due, on another thread. */
-    void tick() {
+    void tick(QuorumView view) {
         boolean isDue = hasRaftEnded()
                 || mustObserve()
                 || mustStopObserving()
                 || mustLeaveGroup()
                 || mustChangeTimeouts()
-                || electsEarly(view());
+                || electsEarly(view);
         if (isDue && !closed && changing.compareAndSet(false, true)) {
             changes.execute(() -> {
                 try {

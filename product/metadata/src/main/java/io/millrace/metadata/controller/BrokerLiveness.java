@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BrokerLiveness {
     /** Part of a session for which connections must be refused before the broker counts as stopped. */
-    private static final int REFUSED_PART = 20;
+    private static final int REFUSED_PART = 40;
 
     /** Part of a session within which a running broker sends its first heartbeat to a new controller. */
     private static final int FIRST_HEARTBEAT_PART = 9;

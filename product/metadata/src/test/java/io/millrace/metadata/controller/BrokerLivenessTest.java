@@ -72,12 +72,12 @@ class BrokerLivenessTest {
         heartbeat(0, 5, 1_000, false);
         heartbeat(1, broker(1).epoch(), 1_000, false);
         liveness.setRefusedSince(Map.of(1, 1_200L));
-        check(1_500);
+        check(1_400);
         assertThat(broker(1).state()).isEqualTo(BrokerState.UNFENCED);
-        check(1_700);
+        check(1_500);
         assertThat(broker(1).state()).isEqualTo(BrokerState.FENCED);
         assertThat(broker(0).state()).isEqualTo(BrokerState.UNFENCED);
-        assertThat(liveness.mayRegister(1, new Uuid(9, 9), image, 1_700)).isEqualTo(Errors.NONE);
+        assertThat(liveness.mayRegister(1, new Uuid(9, 9), image, 1_500)).isEqualTo(Errors.NONE);
     }
 
     @Test

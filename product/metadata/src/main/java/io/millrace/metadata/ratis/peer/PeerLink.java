@@ -55,6 +55,10 @@ final class PeerLink {
     OptionalLong refusedSince() {
         lock.lock();
         try {
+            // A lost connection is the first sign, and the next request may be half a second away.
+            if (connection != null && refusedSince.isEmpty()) {
+                var _ = connection();
+            }
             return refusedSince;
         } finally {
             lock.unlock();

@@ -80,7 +80,7 @@ public final class PeerNetwork implements Closeable {
 
     /**
      * The {@link System#nanoTime} since which connections to a peer are refused, which means that its process has ended. Empty if they are not
-     * refused, or there was no attempt.
+     * refused, or there was no attempt. Starts one if a connection has been lost.
      */
     public OptionalLong refusedSince(String peer) {
         PeerLink link = links.get(peer);

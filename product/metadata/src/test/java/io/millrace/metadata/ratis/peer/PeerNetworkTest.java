@@ -159,6 +159,20 @@ class PeerNetworkTest {
     }
 
     @Test
+    void noticesThatAPeerHasStoppedWithoutAnotherRequest() throws Exception {
+        PeerNetwork caller = network("a");
+        PeerNetwork peer = network("b");
+        caller.setConfiguredAddress("b", address(peer));
+        call(caller, "b", ECHO, new byte[0]);
+        assertThat(caller.refusedSince("b")).isEmpty();
+
+        peer.close();
+
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(caller.refusedSince("b")).isPresent());
+    }
+
+    @Test
     void rejectsAPeerOfAnotherCluster() throws Exception {
         PeerNetwork caller = network("a");
         PeerNetwork other = network(new Uuid(5, 5), "b", new KnownPositions(PeerPosition.NONE, PeerPosition.NONE));

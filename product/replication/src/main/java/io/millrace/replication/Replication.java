@@ -6,6 +6,7 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
+import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.remote.store.ObjectStore;
@@ -218,7 +219,10 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
                         id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos),
                         image.brokers());
         if (change != null) {
-            LOG.info("{}: requesting the in-sync set {}", partition.id(), change.inSync());
+            LOG.info(
+                    "{}: requesting the in-sync set {}",
+                    partition.id(),
+                    change.inSync().stream().map(InSyncReplica::brokerId).toList());
             isrUpdates.send(partition.inSyncReplicas(), change);
         }
     }

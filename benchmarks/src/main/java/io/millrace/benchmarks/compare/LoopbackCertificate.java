@@ -20,6 +20,8 @@ record LoopbackCertificate(Path keyStore, Path pem) {
                     "-genkeypair",
                     "-keyalg",
                     "EC",
+                    "-groupname",
+                    "secp256r1",
                     "-dname",
                     "CN=benchmark",
                     "-ext",

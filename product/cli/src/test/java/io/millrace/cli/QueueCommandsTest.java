@@ -164,10 +164,11 @@ class QueueCommandsTest {
         }
         commands.run("consume replayed --group replayed -n 1");
         assertThat(commands.run("group reset replayed --from @4 --dry-run")).containsPattern("replayed +0 +4");
-        commands.run("topic purge replayed --before @4");
+        assertThat(commands.run("topic purge replayed --before @4")).startsWith("Purged 4 offsets of topic replayed.");
         assertThat(commands.run("consume replayed --to end"))
                 .contains("at4", "at3")
                 .doesNotContain("at2");
+        assertThat(commands.run("topic purge replayed --before @4 --json")).containsPattern("\"deletedRecords\" ?: ?0");
     }
 
     @Test

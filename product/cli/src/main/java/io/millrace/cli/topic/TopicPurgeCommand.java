@@ -23,7 +23,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "purge",
         header = "Delete records of a topic, and keep the topic.",
-        description = "Consumers continue with the first remaining record.",
+        description =
+                "Consumers continue with the first remaining record. The result counts offsets, which include transaction markers and gaps from compaction.",
         footer = """
             Examples:
               millrace topic purge orders
@@ -58,15 +59,16 @@ final class TopicPurgeCommand extends AdminCommand {
                         .collect(Collectors.toMap(
                                 Map.Entry::getKey, kept -> RecordsToDelete.beforeOffset(kept.getValue()))))
                 .all());
-        long deleted = partitions.stream()
+        // Transaction markers and gaps from compaction have offsets too, so there can be fewer records.
+        long offsets = partitions.stream()
                 .mapToLong(each -> Math.max(0, firstKept.getOrDefault(each, 0L) - starts.getOrDefault(each, 0L)))
                 .sum();
         printResult(
-                "Deleted " + deleted + (deleted == 1 ? " record" : " records") + " of topic " + topic + '.',
+                "Purged " + offsets + (offsets == 1 ? " offset" : " offsets") + " of topic " + topic + '.',
                 "topic",
                 topic,
                 "deletedRecords",
-                deleted);
+                offsets);
     }
 
     private static long timestamp(String text) {

@@ -166,7 +166,7 @@ class CommandsIT {
                 .input("{\"value\":\"old\",\"timestamp\":1000}\n{\"value\":\"new\"}\n")
                 .run()
                 .assertSucceeded();
-        assertThat(run("topic", "purge", topic, "--before", "1h").out()).startsWith("Deleted 1 record ");
+        assertThat(run("topic", "purge", topic, "--before", "1h").out()).startsWith("Purged 1 offset ");
         assertThat(clients.readAll(topic, 1))
                 .hasSize(1)
                 .allMatch(each -> each.value().equals("new"));

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.millrace.cli.HttpApiBroker.Event;
 import io.millrace.cli.HttpApiBroker.Exchange;
+import io.millrace.cli.record.PointOption;
+import io.millrace.cli.record.TimeSearch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,12 +19,14 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -124,6 +128,49 @@ class HttpReadTest {
     }
 
     @Test
+    void keepsAStartBeyondTheLastStableOffset() throws Exception {
+        api.create("unstable", 1);
+        long hourAgo = System.currentTimeMillis() - 3_600_000;
+        try (var producer = api.producer(Map.of("transactional.id", "unstable"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("unstable", 0, hourAgo, "k", "early"))
+                    .get();
+            api.send("unstable", 0, "wanted");
+            List<JsonNode> starts = List.of(page("unstable", "from=1"), page("unstable", "from=30m"));
+            JsonNode end = page("unstable", "from=end");
+            assertThat(List.of("1", "30m", "end"))
+                    .map(from -> startOfCommands("unstable", from))
+                    .containsExactly(1L, 1L, 0L);
+            producer.commitTransaction();
+            assertThat(starts)
+                    .allSatisfy(start -> assertThat(valuesOf(page("unstable", "wait=50s&" + after(start))))
+                            .containsExactly("wanted"));
+            assertThat(valuesOf(page("unstable", after(end)))).containsExactly("early", "wanted");
+        }
+    }
+
+    private static long startOfCommands(String topic, String from) {
+        Map<String, Object> config = api.client(Map.of(
+                "isolation.level",
+                "read_committed",
+                "key.deserializer",
+                ByteArrayDeserializer.class,
+                "value.deserializer",
+                ByteArrayDeserializer.class));
+        try (var consumer = new KafkaConsumer<>(config)) {
+            return PointOption.startOffsets(
+                            consumer,
+                            List.of(new TopicPartition(topic, 0)),
+                            PointOption.parse("--from", from),
+                            new TimeSearch(config, 60_000))
+                    .values()
+                    .iterator()
+                    .next();
+        }
+    }
+
+    @Test
     void startsAtTheTimeOfRecordsAndNotOfCommitMarkers() throws Exception {
         api.create("old", 2);
         long hourAgo = System.currentTimeMillis() - 3_600_000;
@@ -162,8 +209,14 @@ class HttpReadTest {
                 .singleElement()
                 .extracting(each -> each.get("value").toString())
                 .isEqualTo("{\"id\":12345678901234567890123,\"sum\":12.5}");
-        assertThat(valuesOf(page("mixed", "key=t&contains=ex"))).containsExactly("text");
-        assertThat(valuesOf(page("mixed", "header=a=b"))).isEmpty();
+        var tagged = new ProducerRecord<>("mixed", "k", "tagged");
+        tagged.headers().add("a", new byte[] {'b'});
+        try (var producer = api.producer(Map.of())) {
+            producer.send(tagged).get();
+        }
+        for (String filter : List.of("key=k", "keyDecoder=hex&key=6b", "contains=agg", "header=a=b")) {
+            assertThat(valuesOf(page("mixed", filter))).as(filter).containsExactly("tagged");
+        }
         assertThat(page("mixed", "decode=true&from=2")
                         .at("/records/0/valueError")
                         .asText())
@@ -270,6 +323,10 @@ class HttpReadTest {
                     .contains(name);
         }
         api.call(400, get("invalid", "where=("));
+        for (String filter : List.of("key=%FF", "contains=caf%E9", "header=a=%E9")) {
+            assertThat(api.call(400, get("invalid", filter)).get("error").asText())
+                    .contains("UTF-8");
+        }
         api.call(404, get("invalid", "partition=1"));
         api.call(404, get("invalid", "partition=1&" + after(page("invalid", ""))));
         api.call(404, get("missing", ""));

@@ -1,6 +1,6 @@
 package io.millrace.rest;
 
-import com.google.common.collect.Lists;
+import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +37,7 @@ public final class QueryParameters {
 
     /** The values of a parameter that may be repeated. */
     public List<String> all(String name) {
-        return Lists.transform(allBytes(name), Utils::utf8);
+        return allBytes(name).stream().map(value -> utf8(name, value)).toList();
     }
 
     public List<byte[]> allBytes(String name) {
@@ -53,17 +53,26 @@ public final class QueryParameters {
     }
 
     public Optional<String> text(String name) {
-        return bytes(name).map(Utils::utf8);
+        return bytes(name).map(value -> utf8(name, value));
+    }
+
+    /** Refuses invalid bytes, because a filter or name with replacement characters would mean something else. */
+    public static String utf8(String name, byte[] value) {
+        if (!Utf8.isWellFormed(value)) {
+            throw invalid(name, Utils.utf8(value), "text in UTF-8");
+        }
+        return Utils.utf8(value);
+    }
+
+    public static RestException invalid(String name, String value, String expected) {
+        return new RestException(400, "Invalid value '" + value + "' for " + name + ": use " + expected);
     }
 
     public Optional<Long> number(String name, long min, long max) {
         return text(name).map(text -> {
             Long number = Longs.tryParse(text);
             if (number == null || number < min || number > max) {
-                throw new RestException(
-                        400,
-                        "Invalid value '" + text + "' for " + name + ": it must be a number from " + min + " to "
-                                + max);
+                throw invalid(name, text, "a number from " + min + " to " + max);
             }
             return number;
         });

@@ -35,15 +35,25 @@ public final class RestException extends RuntimeException {
 
     private final int status;
     private final long retrySeconds;
+    private final boolean isUnknownPartition;
 
     public RestException(int status, @Nullable String message) {
-        this(status, message, 1);
+        this(status, message, 1, false);
     }
 
-    private RestException(int status, @Nullable String message, long retrySeconds) {
+    private RestException(int status, @Nullable String message, long retrySeconds, boolean isUnknownPartition) {
         super(message, null, false, false);
         this.status = status;
         this.retrySeconds = retrySeconds;
+        this.isUnknownPartition = isUnknownPartition;
+    }
+
+    public static RestException unknownPartition(int partition, int partitionCount) {
+        return new RestException(
+                404,
+                "There is no partition " + partition + ". The last partition of the topic is " + (partitionCount - 1),
+                0,
+                true);
     }
 
     /** Chooses the status for any failure, and logs an unexpected one. */
@@ -54,7 +64,7 @@ public final class RestException extends RuntimeException {
             case RestException e -> e;
             case UncheckedIOException e -> of(Objects.requireNonNull(e.getCause()));
             case HttpRefusalException e -> new RestException(e.status(), message);
-            case ThrottledException e -> new RestException(429, message, e.seconds());
+            case ThrottledException e -> new RestException(429, message, e.seconds(), false);
             case RegistryErrorException e when e.status() / 100 == 4 -> new RestException(e.status(), message);
             case AuthenticationException _ -> new RestException(401, message);
             case AuthorizationException _ -> new RestException(403, message + " Ask an administrator for an ACL.");
@@ -70,6 +80,10 @@ public final class RestException extends RuntimeException {
                 yield new RestException(500, "This failed unexpectedly. The log of the broker has the details");
             }
         };
+    }
+
+    public boolean isUnknownPartition() {
+        return isUnknownPartition;
     }
 
     public int status() {

@@ -97,10 +97,14 @@ public final class RestService implements HttpRoutes.Handler {
         return guard.rejectionOfProgram(asProgram, null)
                 .or(() -> sources.settings().allows(origin)
                         ? Optional.empty()
-                        : guard.rejectionOfProgram(sender, userAgent)
-                                .map(_ -> "Requests from pages of " + origin
-                                        + " are not allowed. To allow them, add it to "
-                                        + BrokerConfigs.HTTP_ALLOWED_ORIGINS));
+                        : guard.rejectionOfProgram(sender, userAgent).map(_ -> rejectionOfOrigin(origin)));
+    }
+
+    private static String rejectionOfOrigin(String origin) {
+        return (origin.equals("null")
+                        ? "Requests from local files and sandboxed pages are not allowed. Load the page from a web server, and add its origin to "
+                        : "Requests from pages of " + origin + " are not allowed. To allow them, add it to ")
+                + BrokerConfigs.HTTP_ALLOWED_ORIGINS;
     }
 
     private CompletableFuture<HttpAnswer> run(RestRoute route, HttpCall call, ForwardedUser user) {

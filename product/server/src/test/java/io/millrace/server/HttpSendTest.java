@@ -190,11 +190,19 @@ class HttpSendTest {
     void storesBodiesByteForByteOnTheAddressOfTheConsole() throws Exception {
         url = "http://127.0.0.1:" + broker.consoleAddress().join().orElseThrow().getPort();
         byte[] binary = {0, -1, '\n', 'a'};
-        assertThat(send("raw", "key=%ff&header=a=b=c&copyHeader=X-Event", "{ 'a': 1 }", "X-Event", "push"))
+        assertThat(send(
+                        "raw",
+                        "key=%ff&header=a=b=c&copyHeader=X-Event",
+                        "{ 'a': 1 }",
+                        "X-Event",
+                        "push",
+                        "X-Event",
+                        "tag"))
                 .isEqualTo("200 {'partition':0,'offset':0}");
         assertThat(sendChunked("raw", gzip(binary), "Content-Encoding", "gzip")).endsWith("'offset':1}");
         assertThat(send("raw", "", "")).startsWith("200");
-        assertThat(stored("raw")).containsExactly("ÿ { 'a': 1 } a=b=c X-Event=push", "- " + latin(binary), "- ");
+        assertThat(stored("raw"))
+                .containsExactly("ÿ { 'a': 1 } a=b=c X-Event=push X-Event=tag", "- " + latin(binary), "- ");
         assertThat(post("/topics/raw", "{}", TYPE, "application/json")).startsWith("404");
     }
 
@@ -285,6 +293,7 @@ class HttpSendTest {
         assertThat(send("t", "schema=none", "x")).startsWith("404").contains("none");
         assertThat(send("t", "partition=1", "x")).startsWith("404").contains("no partition 1");
         assertThat(send("a%20b", "", "x")).startsWith("400");
+        assertThat(send("t", "header=caf%E9=1", "x")).startsWith("400").contains("UTF-8");
         assertThat(send("__consumer_offsets", "", "x")).startsWith("400");
         assertThat(post("/v1/none", "")).startsWith("404 {'error'");
         assertThat(stored("t")).isEmpty();
@@ -295,6 +304,7 @@ class HttpSendTest {
         assertThat(send("pages", "", "no", "Origin", "https://other.example"))
                 .startsWith("403")
                 .contains("http.allowed.origins");
+        assertThat(send("pages", "", "no", "Origin", "null")).startsWith("403").contains("web server");
         assertThat(send("pages", "", "no", "Sec-Fetch-Site", "cross-site")).startsWith("403");
         for (String method : List.of("OPTIONS", "POST")) {
             for (String origin : List.of("https://app.example", "null")) {
@@ -402,6 +412,8 @@ class HttpSendTest {
                 .startsWith("200");
         assertThat(post("/topics/proxy", "{'records':[{'value':'YQ=='},{'value':'!'}]}", TYPE, binary))
                 .startsWith("422 {'error_code':422");
+        assertThat(post("/topics/proxy/partitions/1", "{'records':[{'value':'YQ=='}]}", TYPE, binary))
+                .startsWith("404 {'error_code':40402");
         assertThat(
                         post(
                                 "/v3/clusters/any/topics/proxy/records",

@@ -158,7 +158,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         if (selection.from() instanceof StartPoint.Beginning) {
             consumer.seekToBeginning(partitions);
         } else {
-            PointOption.offsets(consumer, partitions, selection.from(), timeSearch)
+            PointOption.startOffsets(consumer, partitions, selection.from(), timeSearch)
                     .forEach(consumer::seek);
         }
     }

@@ -35,6 +35,20 @@ public final class PointOption {
         }
     }
 
+    /** The offsets of {@code --from} for a reader that waits for new records. An offset or a time can lie beyond the last stable offset. */
+    public static Map<TopicPartition, Long> startOffsets(
+            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint from, TimeSearch search) {
+        Map<TopicPartition, Long> starts = offsets(consumer, partitions, from, search);
+        if (search.readsCommitted() && (from instanceof StartPoint.Offset || from instanceof StartPoint.Time)) {
+            TimeSearch inAll = search.withUncommitted();
+            try (var uncommitted = inAll.openConsumer()) {
+                offsets(uncommitted, partitions, from, inAll)
+                        .forEach((id, offset) -> starts.merge(id, offset, Math::max));
+            }
+        }
+        return starts;
+    }
+
     /** The offsets after the last records that {@code --to} includes. */
     public static Map<TopicPartition, Long> endOffsets(
             Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to, TimeSearch search) {

@@ -26,9 +26,17 @@ public record TimeSearch(Map<String, Object> consumerConfig, long timeoutMs) {
 
     /** A search in all records, as that of ListOffsets. The end offsets may then lie within open transactions. */
     public static TimeSearch uncommitted(ClientOptions client) {
-        Map<String, Object> config = new HashMap<>(ConsumeCommand.consumerConfig(client, null));
+        return new TimeSearch(ConsumeCommand.consumerConfig(client, null), client.timeoutMs()).withUncommitted();
+    }
+
+    TimeSearch withUncommitted() {
+        Map<String, Object> config = new HashMap<>(consumerConfig);
         config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
-        return new TimeSearch(config, client.timeoutMs());
+        return new TimeSearch(config, timeoutMs);
+    }
+
+    boolean readsCommitted() {
+        return "read_committed".equals(consumerConfig.get(ConsumerConfig.ISOLATION_LEVEL_CONFIG));
     }
 
     /** Returns the end of a partition without such a record. */
@@ -67,7 +75,7 @@ public record TimeSearch(Map<String, Object> consumerConfig, long timeoutMs) {
         return found;
     }
 
-    private KafkaConsumer<byte[], byte[]> openConsumer() {
+    KafkaConsumer<byte[], byte[]> openConsumer() {
         Map<String, Object> config = new HashMap<>(consumerConfig);
         config.remove(ConsumerConfig.GROUP_ID_CONFIG);
         config.remove(ConsumerConfig.GROUP_INSTANCE_ID_CONFIG);

@@ -47,7 +47,7 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
                     evaluation,
                     clients,
                     new ContinuousQuery.Start(
-                            partitions -> PointOption.offsets(clients.consumer(), partitions, start, search),
+                            partitions -> PointOption.startOffsets(clients.consumer(), partitions, start, search),
                             hasExplicitStart));
             if (clients.consumer().partitionsFor(pipeline.input()).isEmpty()) {
                 throw CliException.topicNotFound(pipeline.input());

@@ -86,9 +86,7 @@ public final class PollSteps {
         long ms =
                 wait.matches() ? Long.parseLong(wait.group(1)) * (wait.group(2).equals("ms") ? 1 : 1000) : -1;
         if (ms < 0 || ms > WAIT_MS_MAX) {
-            throw new RestException(
-                    400,
-                    "Invalid value '" + text + "' for wait: it must be a time such as 500ms or 20s, and at most 50s");
+            throw QueryParameters.invalid("wait", text, "a time such as 500ms or 20s, and at most 50s");
         }
         return ms;
     }

@@ -48,7 +48,7 @@ public final class RecordPrinter implements BatchMemory.RecordUse {
     public RecordPrinter(String topic, QueryParameters query, Supplier<RegistryClient> registry) {
         String decode = query.text("decode").orElse("json");
         if (!List.of("true", "false", "json").contains(decode)) {
-            throw new RestException(400, "Invalid value '" + decode + "' for decode: use true, false or json");
+            throw QueryParameters.invalid("decode", decode, "true, false or json");
         }
         Optional<Decoding> key = query.text("keyDecoder").map(RecordPrinter::decoder);
         Optional<Decoding> value = query.text("valueDecoder").map(RecordPrinter::decoder);

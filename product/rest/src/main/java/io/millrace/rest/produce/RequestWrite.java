@@ -78,10 +78,7 @@ final class RequestWrite {
                 entry.partition =
                         key == null ? withoutKey : Utils.toPositive(Utils.murmur2(Utils.toArray(key))) % count;
             } else if (entry.partition >= count) {
-                throw new RestException(
-                        404,
-                        "There is no partition " + entry.partition + " in " + topic.name() + ". The last one is "
-                                + (count - 1));
+                throw RestException.unknownPartition(entry.partition, count);
             }
             parts.computeIfAbsent(entry.partition, Part::new).records.add(entry);
         }

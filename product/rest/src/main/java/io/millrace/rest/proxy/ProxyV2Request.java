@@ -5,6 +5,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.http.HttpAnswer;
+import io.millrace.rest.QueryParameters;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.RestRoute;
@@ -78,14 +79,14 @@ public final class ProxyV2Request implements RecordIntake.BodyFormat {
     private static int partitionInPath(RestCall call) {
         String text = call.http().parameter("partition");
         if (!text.matches("\\d{1,9}")) {
-            throw new RestException(404, "There is no partition " + text);
+            throw QueryParameters.invalid("partition", text, "a number");
         }
         return Integer.parseInt(text);
     }
 
     private static HttpAnswer error(RestException failure) {
         int code = switch (failure.status()) {
-            case 401, 403, 404 -> failure.status() * 100 + 1;
+            case 401, 403, 404 -> failure.status() * 100 + (failure.isUnknownPartition() ? 2 : 1);
             default -> failure.status();
         };
         var json = JsonNodeFactory.instance.objectNode().put("error_code", code).put("message", failure.getMessage());

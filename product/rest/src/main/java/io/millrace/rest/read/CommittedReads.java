@@ -82,13 +82,17 @@ record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
 
     /** Finds a start point in each partition. */
     Map<Integer, Long> offsets(List<Integer> partitions, StartPoint point) throws IOException {
+        // An open transaction must not move a given offset back to the last stable offset.
+        IsolationLevel isolation =
+                point instanceof StartPoint.Offset ? IsolationLevel.READ_UNCOMMITTED : IsolationLevel.READ_COMMITTED;
         Map<Integer, Long> found = new HashMap<>();
         for (List<Integer> led :
                 partitions.stream().collect(Collectors.groupingBy(this::leader)).values()) {
-            Map<Integer, Long> starts = list(led, ListOffsetsRequest.EARLIEST_TIMESTAMP);
-            Map<Integer, Long> ends =
-                    point instanceof StartPoint.Beginning ? starts : list(led, ListOffsetsRequest.LATEST_TIMESTAMP);
-            Map<Integer, Long> atTime = point instanceof StartPoint.Time(long ms) ? list(led, ms) : Map.of();
+            Map<Integer, Long> starts = list(led, ListOffsetsRequest.EARLIEST_TIMESTAMP, isolation);
+            Map<Integer, Long> ends = point instanceof StartPoint.Beginning
+                    ? starts
+                    : list(led, ListOffsetsRequest.LATEST_TIMESTAMP, isolation);
+            Map<Integer, Long> atTime = point instanceof StartPoint.Time(long ms) ? list(led, ms, isolation) : Map.of();
             starts.forEach((partition, start) -> found.put(
                     partition,
                     point.offsetIn(
@@ -98,7 +102,8 @@ record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
         return found;
     }
 
-    private Map<Integer, Long> list(List<Integer> partitions, long timestamp) throws IOException {
+    private Map<Integer, Long> list(List<Integer> partitions, long timestamp, IsolationLevel isolation)
+            throws IOException {
         var wanted = new ListOffsetsTopic().setName(topic.name());
         partitions.forEach(partition -> wanted.partitions()
                 .add(new ListOffsetsPartition()
@@ -107,7 +112,7 @@ record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
                         .setTimestamp(timestamp)));
         var request = new ListOffsetsRequestData()
                 .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+                .setIsolationLevel(isolation.id())
                 .setTopics(List.of(wanted));
         var response = ask(
                 requireLeader(partitions.getFirst()),

@@ -200,9 +200,13 @@ final class CursorReader {
         return JsonNodeFactory.instance.objectNode().put("reason", reason).put("message", message);
     }
 
-    private void reachEnd(int partition) {
+    /** A search by time goes on in the records that an open transaction holds back. */
+    private void reachEnd(PartitionData data) {
+        int partition = data.partitionIndex();
         unread.clear(partition);
-        cursor.endSearch(partition);
+        if (cursor.offset(partition) >= data.highWatermark()) {
+            cursor.endSearch(partition);
+        }
     }
 
     private void fail(int partition, IOException failure) {
@@ -251,7 +255,7 @@ final class CursorReader {
                 }
                 boolean isEmpty = isValid && data.records().sizeInBytes() == 0;
                 if (isEmpty && cursor.offset(partition) >= data.lastStableOffset()) {
-                    reachEnd(partition);
+                    reachEnd(data);
                 } else if (isEmpty && hadRoom) {
                     fail(partition, new IOException("its leader has sent no records yet"));
                 } else if (!isEmpty && (hadRoom || continues())) {
@@ -315,7 +319,7 @@ final class CursorReader {
                                 leaders.records(fetch(List.of(partition), size).getFirst()));
                 cursor.moveTo(partition, batches.nextOffset());
                 if (batches.nextOffset() >= data.lastStableOffset()) {
-                    reachEnd(partition);
+                    reachEnd(data);
                 }
             } catch (IOException e) {
                 fail(partition, e);

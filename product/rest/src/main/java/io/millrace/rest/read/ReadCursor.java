@@ -49,10 +49,7 @@ final class ReadCursor {
     record Span(int first, int last) {
         void requireWithin(int partitionCount) {
             if (last >= partitionCount) {
-                throw new RestException(
-                        404,
-                        "There is no partition " + last + ". The topic has the partitions 0 to "
-                                + (partitionCount - 1));
+                throw RestException.unknownPartition(last, partitionCount);
             }
         }
     }

@@ -29,7 +29,7 @@ record ReadQuery(
         var printer = new RecordPrinter(call.http().parameter("topic"), query, call::registry);
         String gaps = query.text("gaps").orElse("fail");
         if (!gaps.equals("fail") && !gaps.equals("skip")) {
-            throw new RestException(400, "Invalid value '" + gaps + "' for gaps: use fail or skip");
+            throw QueryParameters.invalid("gaps", gaps, "fail or skip");
         }
         try {
             return new ReadQuery(
@@ -53,7 +53,7 @@ record ReadQuery(
             // Negative times have special meanings in ListOffsets.
             return point instanceof StartPoint.Time(long ms) && ms < 0 ? new StartPoint.Beginning() : point;
         } catch (IllegalArgumentException | ArithmeticException _) {
-            throw new RestException(400, "Invalid value '" + text + "' for from: use " + StartPoint.VALID_VALUES);
+            throw QueryParameters.invalid("from", text, StartPoint.VALID_VALUES);
         }
     }
 
@@ -66,8 +66,7 @@ record ReadQuery(
                 return new ReadCursor.Span(first, last);
             }
         }
-        throw new RestException(
-                400, "Invalid value '" + text + "' for partition: use a number, or a range such as 0-9");
+        throw QueryParameters.invalid("partition", text, "a number, or a range such as 0-9");
     }
 
     boolean matches(RecordFields fields) {

@@ -6,7 +6,6 @@ import io.millrace.rest.RestRoute;
 import io.millrace.rest.poll.PollSteps;
 import io.millrace.rest.poll.RecordPrinter;
 import io.millrace.rest.poll.RecordWatch;
-import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 
@@ -17,18 +16,18 @@ public final class ReadRoutes {
 
     private ReadRoutes() {}
 
-    public static List<RestRoute> create(RecordWatch watch) {
+    public static RestRoute create(RecordWatch watch) {
         var pool = PollSteps.Pool.named("http-read", watch);
         var memory = new StreamMemory(Runtime.getRuntime().maxMemory() / 16);
         var recent = new RecentFetches();
-        return List.of(new RestRoute(
+        return new RestRoute(
                 "GET",
                 "/v1/topics/{topic}/records",
                 Sets.union(PARAMETERS, RecordPrinter.PARAMETERS),
                 call -> wantsEvents(call.http())
                         ? new EventStream(call, pool, memory, recent).start()
                         : new PageRequest(call, pool).start(),
-                (call, failure) -> wantsEvents(call) ? EventStream.refusal(failure) : failure.answer()));
+                (call, failure) -> wantsEvents(call) ? EventStream.refusal(failure) : failure.answer());
     }
 
     private static boolean wantsEvents(HttpCall call) {

@@ -60,7 +60,7 @@ public final class RouteTable {
             routes.add(ProxyV3Request.route(intake, schemas));
             routes.add(new RestRoute("GET", "/v1/openapi.json", Set.of(), call -> call.blocking(RouteTable::openApi)));
             var watch = new RecordWatch(sources);
-            routes.addAll(ReadRoutes.create(watch));
+            routes.add(ReadRoutes.create(watch));
             routes.addAll(QueueRoutes.create(sources, watch));
         }
         return List.copyOf(routes);

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.header.Header;
@@ -89,20 +90,21 @@ final class RecordTemplate {
         for (byte[] pair : call.query().allBytes("header")) {
             int split = Bytes.indexOf(pair, (byte) '=');
             if (split < 1) {
-                throw new RestException(
-                        400, "Invalid value '" + Utils.utf8(pair) + "' for header: it must be NAME=VALUE");
+                throw QueryParameters.invalid("header", Utils.utf8(pair), "NAME=VALUE");
             }
             headers.add(new RecordHeader(
-                    Utils.utf8(Arrays.copyOf(pair, split)), Arrays.copyOfRange(pair, split + 1, pair.length)));
+                    QueryParameters.utf8("header", Arrays.copyOf(pair, split)),
+                    Arrays.copyOfRange(pair, split + 1, pair.length)));
         }
         for (String name : new LinkedHashSet<>(call.query().all("copyHeader"))) {
             if (name.equalsIgnoreCase("Authorization") || headers.size() >= HEADERS_MAX) {
                 throw new RestException(
                         400, "copyHeader does not store the login, nor more than " + HEADERS_MAX + " headers");
             }
-            String value = call.http().header(name);
-            if (value != null) {
-                headers.add(new RecordHeader(name, value.getBytes(StandardCharsets.ISO_8859_1)));
+            for (Map.Entry<String, String> header : call.http().headers()) {
+                if (header.getKey().equalsIgnoreCase(name)) {
+                    headers.add(new RecordHeader(name, header.getValue().getBytes(StandardCharsets.ISO_8859_1)));
+                }
             }
         }
         return headers.toArray(Header[]::new);

@@ -3,6 +3,7 @@ package io.millrace.rest.send;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpCall;
+import io.millrace.rest.QueryParameters;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.RestRoute;
@@ -76,9 +77,7 @@ public final class SendRequest implements RecordIntake.BodyFormat {
             case "raw" -> Layout.RAW;
             case "lines" -> Layout.LINES;
             case "records" -> Layout.RECORDS;
-            default ->
-                throw new RestException(
-                        400, "Invalid value '" + format + "' for format: it must be raw, lines or records");
+            default -> throw QueryParameters.invalid("format", format, "raw, lines or records");
         };
     }
 

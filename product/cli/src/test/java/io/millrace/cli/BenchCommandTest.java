@@ -7,7 +7,10 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +37,47 @@ class BenchCommandTest {
 
             assertThat(commands.run("topic list") + commands.run("topic deleted"))
                     .doesNotContain("millrace-bench");
+        }
+    }
+
+    @Test
+    void waitsForAThrottleThatIsLongerThanTheRequestTimeout() throws Exception {
+        try (var broker = InProcessCommands.broker(data, Map.of())) {
+            var commands = InProcessCommands.of(broker);
+            commands.run("quota set --default-client-id --produce 1000");
+
+            // The first batch exceeds the burst by eight seconds.
+            assertThat(
+                            commands.run(
+                                    "bench --partitions 1 --batch-size 18000 --warmup 1 --duration 1 --json -X request.timeout.ms=6000"))
+                    .contains("\"limit\":\"quota\"", "\"unacknowledgedBatches\":0,");
+        }
+    }
+
+    @Test
+    void namesItsTopicWithoutWaitingForAFailoverIfAllBrokersAreDown() throws Exception {
+        var output = new StringWriter();
+        CompletableFuture<Integer> bench;
+        try (var broker = InProcessCommands.broker(data, Map.of())) {
+            bench = InProcessCommands.of(broker)
+                    .start(
+                            "bench --batch-size 500 --partitions 1 --duration 600 -X request.timeout.ms=10000 -X default.api.timeout.ms=10000",
+                            new PrintWriter(output));
+            InProcessCommands.eventually(() -> assertThat(output.toString()).contains("Partitions: 1"));
+        }
+
+        assertThat(bench.get(2, TimeUnit.MINUTES)).as(output::toString).isEqualTo(ExitCode.UNREACHABLE);
+        assertThat(output.toString()).contains("any more", "topic delete --now millrace-bench-");
+    }
+
+    @Test
+    void failsEachMeasurementWhoseRecordsAreRejected() throws Exception {
+        try (var broker = InProcessCommands.broker(data, Map.of("message.max.bytes", "100000"))) {
+            for (String command : List.of("produce --rate 1", "latency --rate 1", "consume --megabytes 1")) {
+                assertThat(InProcessCommands.of(broker)
+                                .run(ExitCode.FAILED, "bench " + command + " --partitions 1 --record-size 300000"))
+                        .contains("rejected a record");
+            }
         }
     }
 

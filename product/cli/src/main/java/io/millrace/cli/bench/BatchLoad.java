@@ -18,6 +18,7 @@ final class BatchLoad {
     private final ProgressLine progress;
     private long readRecords;
     private long lastReadNanos = System.nanoTime();
+    private long lastRunningNanos = System.nanoTime();
     private long shownRecords;
     private long shownNanos = System.nanoTime();
 
@@ -53,6 +54,8 @@ final class BatchLoad {
         while (true) {
             if (isStopped.getAsBoolean()) {
                 run.end(System.nanoTime());
+            } else {
+                lastRunningNanos = System.nanoTime();
             }
             boolean isMet = condition.getAsBoolean();
             workers.supervise(topic::partitions); // after the condition, which a thread may have met by failing
@@ -60,8 +63,16 @@ final class BatchLoad {
                 return;
             }
             requireProgress();
+            requireTimeToCleanUp();
             progress.update(this::latestRate);
             LockSupport.parkNanos(STEP_NANOS);
+        }
+    }
+
+    /** After a signal the process ends within a fixed time, in which the topic must be deleted too. */
+    private void requireTimeToCleanUp() {
+        if (System.nanoTime() - lastRunningNanos > topic.failoverTimeout().toNanos()) {
+            throw CliException.failed("Stopped before all records were read back, so the check is incomplete.");
         }
     }
 

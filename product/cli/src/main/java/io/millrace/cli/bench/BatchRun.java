@@ -55,6 +55,7 @@ final class BatchRun {
     private long sentBatches;
     private long acknowledgedBatches;
     private long readBatches;
+    private long unreadBatchesMax = UNREAD_BATCHES_MAX;
     private boolean ended;
 
     BatchRun(Plan plan) {
@@ -68,7 +69,7 @@ final class BatchRun {
     /** Counts a batch as sent, unless the run has ended or the readers are too far behind. The first one starts the clock. */
     synchronized boolean trySend(int partition, long nowNanos) {
         long unread = acknowledgedBatches - readBatches;
-        if (hasEnded(nowNanos) || unread >= UNREAD_BATCHES_MAX || unread * plan.batchBytes() >= UNREAD_BYTES_MAX) {
+        if (hasEnded(nowNanos) || unread >= unreadBatchesMax || unread * plan.batchBytes() >= UNREAD_BYTES_MAX) {
             return false;
         }
         if (phase == Phase.NEW) {
@@ -83,6 +84,11 @@ final class BatchRun {
             end(nowNanos);
         }
         return true;
+    }
+
+    /** Keeps the writers close to the readers from now on. Under a quota, reading a large backlog would take far longer than the run. */
+    synchronized void readsThrottled() {
+        unreadBatchesMax = plan.partitions();
     }
 
     private void enter(Phase next, long nowNanos) {

@@ -36,8 +36,11 @@ final class BatchWorkers implements AutoCloseable {
     /** Requests on each connection. */
     static final int IN_FLIGHT = 4;
 
+    /** A connection starts with one request at a time, because a full pipeline can exceed a small quota by minutes. */
+    private static final int SINGLE_REQUESTS = 2;
+
     private static final long BACKOFF_NANOS = 100_000_000;
-    private static final long WAIT_FOR_READERS_NANOS = 2_000_000;
+    private static final long PAUSE_NANOS = 2_000_000;
     private static final int PARTITION_FETCH_BYTES = 2 << 20;
 
     private record Lane(Node broker, int index) {}
@@ -108,13 +111,16 @@ final class BatchWorkers implements AutoCloseable {
     /** Returns the writer. */
     private Thread startLane(Lane lane) {
         var request = new EncodedProduce(topic, batch, config.getString(CommonClientConfigs.CLIENT_ID_CONFIG));
-        start("bench-reader", () -> repeat(lane, () -> closed, this::read));
-        start(
-                "bench-writer",
-                () -> repeat(
-                        lane,
-                        () -> run.hasEnded(System.nanoTime()),
-                        (connection, partitions, isAssigned) -> write(request, connection, partitions, isAssigned)));
+        var readDelay = new QuotaDelay(BatchFetcher::throttleMs, () -> {
+            throttled = true;
+            run.readsThrottled();
+        });
+        var writeDelay = new QuotaDelay(EncodedProduce::throttleMs, () -> throttled = true);
+        Work reading = (connection, partitions, isAssigned) -> read(readDelay, connection, partitions, isAssigned);
+        Work writing =
+                (connection, partitions, isAssigned) -> write(request, writeDelay, connection, partitions, isAssigned);
+        start("bench-reader", () -> repeat(lane, readDelay, () -> closed, reading));
+        start("bench-writer", () -> repeat(lane, writeDelay, () -> run.hasEnded(System.nanoTime()), writing));
         return threads.getLast();
     }
 
@@ -126,14 +132,14 @@ final class BatchWorkers implements AutoCloseable {
                 .start(task));
     }
 
-    private void repeat(Lane lane, BooleanSupplier isDone, Work work) {
+    private void repeat(Lane lane, QuotaDelay delay, BooleanSupplier isDone, Work work) {
         while (!isDone.getAsBoolean()) {
             List<Integer> partitions = assignment.get(lane);
             if (partitions == null) {
                 LockSupport.parkNanos(BACKOFF_NANOS);
                 continue;
             }
-            try (WireConnection connection = SelectorChannel.connect(config, lane.broker())) {
+            try (WireConnection connection = SelectorChannel.connect(config, lane.broker(), delay)) {
                 work.run(
                         connection,
                         partitions,
@@ -147,40 +153,43 @@ final class BatchWorkers implements AutoCloseable {
     }
 
     private void write(
-            EncodedProduce request, WireConnection connection, List<Integer> partitions, BooleanSupplier isAssigned)
+            EncodedProduce request,
+            QuotaDelay delay,
+            WireConnection connection,
+            List<Integer> partitions,
+            BooleanSupplier isAssigned)
             throws IOException {
         var pipeline = new ProducePipeline(connection, IN_FLIGHT);
-        for (int next = 0; isAssigned.getAsBoolean(); next = (next + 1) % partitions.size()) {
-            int partition = partitions.get(next);
-            if (run.trySend(partition, System.nanoTime())) {
+        long sentBatches = 0;
+        while (isAssigned.getAsBoolean()) {
+            int partition = partitions.get((int) (sentBatches % partitions.size()));
+            if (delay.remainingNanos(System.nanoTime()) == 0 && run.trySend(partition, System.nanoTime())) {
                 long nowNanos = System.nanoTime();
                 var sent = new BatchRun.Sent(partition, nowNanos, request.stamp(nowNanos, System.currentTimeMillis()));
-                pipeline.send(request.to(partition), response -> {
-                    run.acknowledged(sent, response.baseOffset(), System.nanoTime());
-                    noteQuota(response.throttled());
-                });
+                pipeline.send(request.to(partition), offset -> run.acknowledged(sent, offset, System.nanoTime()));
+                if (++sentBatches <= SINGLE_REQUESTS || throttled) {
+                    pipeline.flush();
+                }
             } else {
                 pipeline.flush();
-                LockSupport.parkNanos(WAIT_FOR_READERS_NANOS);
+                LockSupport.parkNanos(PAUSE_NANOS);
             }
         }
         pipeline.flush();
     }
 
-    private void read(WireConnection connection, List<Integer> partitions, BooleanSupplier isAssigned)
+    private void read(QuotaDelay delay, WireConnection connection, List<Integer> partitions, BooleanSupplier isAssigned)
             throws IOException {
         // With another size, a response would end with a part of a batch, which is then sent again.
         int wholeBatches = Math.max(1, PARTITION_FETCH_BYTES / batch.sizeInBytes()) * batch.sizeInBytes();
         var fetcher = new BatchFetcher(connection, topic, wholeBatches, 2 * wholeBatches);
         partitions.forEach(partition -> fetcher.seek(partition, run.position(partition)));
         while (isAssigned.getAsBoolean()) {
-            noteQuota(fetcher.poll((partition, bytes, _) -> run.read(partition, bytes, System.nanoTime())));
-        }
-    }
-
-    private void noteQuota(boolean delays) {
-        if (delays) {
-            throttled = true;
+            if (delay.remainingNanos(System.nanoTime()) == 0) {
+                fetcher.poll((partition, bytes, _) -> run.read(partition, bytes, System.nanoTime()));
+            } else {
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
         }
     }
 

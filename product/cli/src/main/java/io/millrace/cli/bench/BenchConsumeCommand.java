@@ -35,6 +35,7 @@ final class BenchConsumeCommand extends Measurement {
         BenchOptions.require("--megabytes", megabytes, 1, MAX_MEGABYTES);
         if (options.topic == null) {
             fill(topic);
+            requireRunning();
         }
         try (KafkaConsumer<byte[], byte[]> consumer = consumer(topic)) {
             consumer.seekToBeginning(consumer.assignment());
@@ -68,8 +69,10 @@ final class BenchConsumeCommand extends Measurement {
                 producer(Map.of(ProducerConfig.BATCH_SIZE_CONFIG, 256 << 10, ProducerConfig.LINGER_MS_CONFIG, 10))) {
             byte[][] values = values();
             long count = Math.max(1, megabytes * 1_000_000L / options.recordBytes);
-            for (long i = 0; i < count && !isStopped(); i++) {
-                var _ = producer.send(new ProducerRecord<>(topic, values[(int) (i % values.length)]));
+            for (long i = 0; i < count && isRunning(); i++) {
+                var _ = producer.send(
+                        new ProducerRecord<>(topic, values[(int) (i % values.length)]),
+                        (_, failure) -> noteSendFailure(failure));
             }
             producer.flush();
         }

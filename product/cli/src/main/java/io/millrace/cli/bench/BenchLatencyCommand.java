@@ -1,5 +1,6 @@
 package io.millrace.cli.bench;
 
+import io.millrace.cli.command.CliException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -9,6 +10,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -57,7 +59,7 @@ final class BenchLatencyCommand extends Measurement {
     private long send(KafkaProducer<byte[], byte[]> producer, String topic, SendSchedule schedule, long until) {
         byte[] template = values()[0];
         long count = 0;
-        while (!Thread.currentThread().isInterrupted() && !isStopped()) {
+        while (!Thread.currentThread().isInterrupted() && isRunning()) {
             long due = schedule.dueNanos(count, System.nanoTime());
             if (due - until >= 0) {
                 break;
@@ -65,17 +67,23 @@ final class BenchLatencyCommand extends Measurement {
             sleepUntil(due);
             byte[] value = template.clone();
             SentTime.write(value, due);
-            var _ = producer.send(new ProducerRecord<>(topic, value));
+            try {
+                var _ = producer.send(new ProducerRecord<>(topic, value), (_, failure) -> noteSendFailure(failure));
+            } catch (KafkaException | IllegalStateException e) {
+                noteSendFailure(e);
+            }
             count++;
         }
-        producer.flush();
         return count;
     }
 
-    private static void consume(
-            KafkaConsumer<byte[], byte[]> consumer, LoadMeter meter, AtomicLong sent, long giveUpNanos) {
+    private void consume(KafkaConsumer<byte[], byte[]> consumer, LoadMeter meter, AtomicLong sent, long giveUpNanos) {
         long received = 0;
-        while (received < sent.get() && System.nanoTime() - giveUpNanos < 0) {
+        while (received < sent.get() && isRunning()) {
+            if (System.nanoTime() - giveUpNanos >= 0) {
+                throw CliException.failed(
+                        "Not all records were delivered in time, so the latency is unknown. Run 'millrace doctor' and 'millrace quota list', lower --rate, or wait longer with --timeout.");
+            }
             var records = consumer.poll(Duration.ofMillis(100));
             long now = System.nanoTime();
             for (ConsumerRecord<byte[], byte[]> each : records) {

@@ -1,12 +1,9 @@
 package io.millrace.cli.bench;
 
-import io.millrace.cli.command.CliException;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -67,7 +64,6 @@ final class BenchProduceCommand extends Measurement {
                 ProducerConfig.BATCH_SIZE_CONFIG, batchBytes,
                 ProducerConfig.COMPRESSION_TYPE_CONFIG, compression,
                 ProducerConfig.BUFFER_MEMORY_CONFIG, bufferBytes());
-        AtomicReference<@Nullable Exception> failure = new AtomicReference<>();
         long start = System.nanoTime();
         long from = start + options.period.warmup().toNanos();
         long until = from + options.period.duration().toNanos();
@@ -76,7 +72,7 @@ final class BenchProduceCommand extends Measurement {
                 var _ = LiveView.start(meter, err())) {
             var schedule = new SendSchedule(start, rate);
             byte[][] values = values();
-            for (long i = 0; failure.get() == null && !isStopped(); i++) {
+            for (long i = 0; isRunning(); i++) {
                 long due = schedule.dueNanos(i, System.nanoTime());
                 if (due - until >= 0) {
                     break;
@@ -87,15 +83,11 @@ final class BenchProduceCommand extends Measurement {
                     if (exception == null) {
                         meter.record(value.length, due, System.nanoTime());
                     } else {
-                        failure.compareAndSet(null, exception);
+                        noteSendFailure(exception);
                     }
                 });
             }
             producer.flush();
-        }
-        Exception first = failure.get();
-        if (first != null) {
-            throw CliException.failed("The broker rejected a record: " + first.getMessage(), first);
         }
         print(meter.summary(), "Produced", "Acknowledged after");
     }

@@ -1,8 +1,10 @@
 package io.millrace.cli.bench;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.BootstrapServers;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
+import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.topic.DeletedTopicsClient;
 import io.millrace.migration.admin.RequestRetries;
 import java.time.Duration;
@@ -21,6 +23,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -28,17 +31,34 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
 /**
  * A topic with a random name that exists for one measurement.
  *
+ * @param brokers all known addresses of the cluster
  * @param failoverTimeout time that the cluster gets to replace a leader or its controller
  */
-record BenchTopic(Admin admin, String name, Duration failoverTimeout) {
+record BenchTopic(Admin admin, BootstrapServers brokers, String name, Duration failoverTimeout) {
     static String randomName() {
         return "millrace-bench-" + UUID.randomUUID();
     }
 
     List<TopicPartitionInfo> partitions() {
-        return AdminCommand.await(
-                        admin.describeTopics(List.of(name)).topicNameValues().get(name))
-                .partitions();
+        try {
+            return AdminCommand.await(admin.describeTopics(List.of(name))
+                            .topicNameValues()
+                            .get(name))
+                    .partitions();
+        } catch (TimeoutException e) {
+            requireBroker();
+            throw e;
+        }
+    }
+
+    /** Without any broker, there is no failover to wait for. */
+    private void requireBroker() {
+        brokers.connectionError().ifPresent(error -> {
+            throw new CliException(
+                    ExitCode.UNREACHABLE,
+                    "Cannot connect to " + brokers.addresses() + " any more: " + error
+                            + ". Check that the brokers are running.");
+        });
     }
 
     int replicas() {
@@ -77,11 +97,11 @@ record BenchTopic(Admin admin, String name, Duration failoverTimeout) {
 
     /** The free bytes of the fullest log directory. Empty if the brokers do not tell this user. */
     OptionalLong freeBytes() {
-        List<Integer> brokers = AdminCommand.await(admin.describeCluster().nodes()).stream()
+        List<Integer> ids = AdminCommand.await(admin.describeCluster().nodes()).stream()
                 .map(Node::id)
                 .toList();
         try {
-            return AdminCommand.await(admin.describeLogDirs(brokers).allDescriptions()).values().stream()
+            return AdminCommand.await(admin.describeLogDirs(ids).allDescriptions()).values().stream()
                     .flatMap(directories -> directories.values().stream())
                     .flatMapToLong(directory -> directory.usableBytes().stream())
                     .min();
@@ -96,7 +116,7 @@ record BenchTopic(Admin admin, String name, Duration failoverTimeout) {
             unlessGone(
                     () -> AdminCommand.await(admin.deleteTopics(List.of(name)).all()));
             unlessGone(() -> new DeletedTopicsClient(admin).freeAll(name));
-        } catch (KafkaException e) {
+        } catch (KafkaException | CliException e) {
             throw CliException.failed(
                     "Cannot delete the topic of the measurement. "
                             + CommandErrors.explain(e).getMessage() + " Delete it with: millrace topic delete --now "
@@ -108,6 +128,7 @@ record BenchTopic(Admin admin, String name, Duration failoverTimeout) {
     /** An earlier attempt may have succeeded. */
     private void unlessGone(Runnable deletion) {
         RequestRetries.call(failoverTimeout, () -> {
+            requireBroker();
             try {
                 deletion.run();
                 return true;

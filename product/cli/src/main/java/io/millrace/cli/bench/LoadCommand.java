@@ -10,10 +10,12 @@ import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.command.Terminal;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import picocli.CommandLine.Mixin;
@@ -29,6 +31,7 @@ abstract class LoadCommand extends ResultCommand {
     @Mixin
     ClientOptions client = new ClientOptions();
 
+    private Collection<Node> brokers = List.of();
     private volatile boolean stopped;
 
     /** Runs before the command connects. */
@@ -45,7 +48,7 @@ abstract class LoadCommand extends ResultCommand {
             signal.onSignal(this::stop);
             try {
                 // Fails before there is anything to clean up, if the cluster does not respond at all.
-                var _ = AdminCommand.await(admin.describeCluster().nodes());
+                brokers = AdminCommand.await(admin.describeCluster().nodes());
                 run(admin);
                 return ExitCode.DONE;
             } catch (RuntimeException e) {
@@ -73,7 +76,7 @@ abstract class LoadCommand extends ResultCommand {
     }
 
     final void withTopic(Admin admin, NewTopic wanted, Consumer<BenchTopic> measurement) {
-        var topic = new BenchTopic(admin, wanted.name(), failoverTimeout());
+        var topic = new BenchTopic(admin, client.bootstrapServers().with(brokers), wanted.name(), failoverTimeout());
         try {
             AdminCommand.await(admin.createTopics(List.of(wanted)).all());
         } catch (TimeoutException | TopicExistsException e) {

@@ -1,6 +1,7 @@
 package io.millrace.cli.bench;
 
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.HdrHistogram.Histogram;
 import org.HdrHistogram.Recorder;
@@ -18,6 +19,8 @@ final class LoadMeter {
     private final Recorder recorder = new Recorder(MAX_NANOS, DIGITS);
     private final Histogram total = new Histogram(MAX_NANOS, DIGITS);
     private final LongAdder bytes = new LongAdder();
+    private final LongAccumulator firstDoneNanos = new LongAccumulator(Math::min, Long.MAX_VALUE);
+    private final LongAccumulator lastDoneNanos = new LongAccumulator(Math::max, 0);
     private Histogram latest = recorder.getIntervalHistogram();
 
     /** Counts only records that were due from one time to another. */
@@ -30,6 +33,8 @@ final class LoadMeter {
         if (dueNanos - fromNanos >= 0 && dueNanos - untilNanos < 0) {
             recorder.recordValue(Math.clamp(nowNanos - dueNanos, 0, MAX_NANOS));
             bytes.add(size);
+            firstDoneNanos.accumulate(nowNanos - fromNanos);
+            lastDoneNanos.accumulate(nowNanos - fromNanos);
         }
     }
 
@@ -40,10 +45,10 @@ final class LoadMeter {
         return latest;
     }
 
-    /** Returns everything counted so far. */
+    /** Returns everything counted so far. The time is longer than planned if the cluster has not kept up with the rate. */
     synchronized LoadSummary summary() {
         next();
-        return new LoadSummary(
-                total.getTotalCount(), bytes.sum(), (untilNanos - fromNanos) / 1e9, LatencyPercentiles.of(total));
+        long nanos = Math.max(untilNanos - fromNanos, lastDoneNanos.get() - firstDoneNanos.get());
+        return new LoadSummary(total.getTotalCount(), bytes.sum(), nanos / 1e9, LatencyPercentiles.of(total));
     }
 }

@@ -9,6 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -17,9 +18,11 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 
 /** A subcommand that puts load on one topic with Kafka's Java clients, and reports what it measured. */
@@ -28,6 +31,8 @@ abstract class Measurement extends LoadCommand {
 
     @Mixin
     BenchOptions options = new BenchOptions();
+
+    private final AtomicReference<@Nullable Exception> sendFailure = new AtomicReference<>();
 
     /** Measures with the topic. */
     abstract void measure(String topic);
@@ -96,6 +101,34 @@ abstract class Measurement extends LoadCommand {
         return values;
     }
 
+    /** Keeps the first failure, which ends the measurement. Safe for any thread. */
+    final void noteSendFailure(@Nullable Exception failure) {
+        if (failure != null) {
+            sendFailure.compareAndSet(null, failure);
+        }
+    }
+
+    final boolean isRunning() {
+        return sendFailure.get() == null && !isStopped();
+    }
+
+    /** A result without the failed or remaining records would look too good. */
+    final void requireRunning() {
+        if (isStopped()) {
+            throw CliException.failed("Stopped before the end of the measurement.");
+        }
+        Exception failure = sendFailure.get();
+        if (failure instanceof TimeoutException) {
+            throw CliException.failed(
+                    "A record was not acknowledged in time. Run 'millrace doctor' and 'millrace quota list', lower the load, or wait longer with --timeout. The client reports: "
+                            + failure.getMessage(),
+                    failure);
+        }
+        if (failure != null) {
+            throw CliException.failed("The broker rejected a record: " + failure.getMessage(), failure);
+        }
+    }
+
     static void sleepUntil(long nanos) {
         for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
             LockSupport.parkNanos(left);
@@ -104,9 +137,7 @@ abstract class Measurement extends LoadCommand {
 
     /** @param latencyOf what the latency is that of, as the start of a line */
     final void print(LoadSummary summary, String verb, String latencyOf) {
-        if (isStopped()) {
-            throw CliException.failed("Stopped before the end of the measurement.");
-        }
+        requireRunning();
         if (summary.records() == 0) {
             throw CliException.failed("No record was " + verb.toLowerCase(Locale.ROOT) + " in the measured time.");
         }

@@ -21,6 +21,7 @@ import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.ChannelState;
+import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.utils.Time;
@@ -36,15 +37,17 @@ final class SelectorChannel implements FrameChannel {
 
     private final Node broker;
     private final int timeoutMs;
+    private final QuotaDelay delay;
     private final Metrics metrics = new Metrics();
     private final ReusedBuffer memory = new ReusedBuffer();
     private final Selector selector;
     private final Queue<ByteBuffer> received = new ArrayDeque<>();
     private @Nullable ByteBuffer returned;
 
-    private SelectorChannel(AdminClientConfig config, Node broker) {
+    private SelectorChannel(AdminClientConfig config, Node broker, QuotaDelay delay) {
         var log = new LogContext();
         this.broker = broker;
+        this.delay = delay;
         this.timeoutMs = config.getInt(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG);
 
         this.selector = new Selector(
@@ -62,11 +65,11 @@ final class SelectorChannel implements FrameChannel {
     }
 
     /** Returns after the login. */
-    static WireConnection connect(AdminClientConfig config, Node broker) throws IOException {
+    static WireConnection connect(AdminClientConfig config, Node broker, QuotaDelay delay) throws IOException {
         IOException failure = new UnknownHostException(broker.host());
         for (InetAddress address : InetAddress.getAllByName(broker.host())) {
             try {
-                return connect(config, broker, address);
+                return connect(config, broker, delay, address);
             } catch (IOException e) {
                 failure = e;
             }
@@ -74,9 +77,9 @@ final class SelectorChannel implements FrameChannel {
         throw failure;
     }
 
-    private static WireConnection connect(AdminClientConfig config, Node broker, InetAddress address)
+    private static WireConnection connect(AdminClientConfig config, Node broker, QuotaDelay delay, InetAddress address)
             throws IOException {
-        var channel = new SelectorChannel(config, broker);
+        var channel = new SelectorChannel(config, broker, delay);
         try {
             channel.selector.connect(
                     broker.idString(),
@@ -110,11 +113,19 @@ final class SelectorChannel implements FrameChannel {
 
     private void pollUntil(BooleanSupplier condition) throws IOException {
         for (var timer = Time.SYSTEM.timer(timeoutMs); !condition.getAsBoolean(); timer.update()) {
+            if (delay.remainingNanos(System.nanoTime()) > 0) {
+                timer.reset(timeoutMs); // the broker reads nothing from a throttled connection
+            }
             if (timer.isExpired()) {
                 throw new SocketTimeoutException("no response within " + timeoutMs + " ms");
             }
             selector.poll(POLL_MS);
-            selector.completedReceives().forEach(each -> received.add(each.payload()));
+            for (NetworkReceive each : selector.completedReceives()) {
+                // A send may be blocked by the throttle that this response announces, so this cannot wait for its
+                // decoding.
+                delay.received(each.payload(), System.nanoTime());
+                received.add(each.payload());
+            }
             ChannelState closed = selector.disconnected().get(broker.idString());
             if (closed != null && closed.exception() != null) {
                 throw closed.exception();

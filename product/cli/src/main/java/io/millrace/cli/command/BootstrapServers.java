@@ -4,11 +4,16 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.ClientDnsLookup;
 import org.apache.kafka.clients.ClientUtils;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.utils.Utils;
 
 /**
  * The addresses of {@code --bootstrap}. Kafka's clients retry addresses without a listener until their timeout; connecting here first
@@ -18,6 +23,18 @@ import org.apache.kafka.common.config.ConfigException;
  */
 public record BootstrapServers(String addresses) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+    private static final String SEPARATOR = "\\s*,\\s*";
+
+    /** Adds brokers that the cluster has named. */
+    public BootstrapServers with(Collection<Node> brokers) {
+        return new BootstrapServers(Stream.concat(
+                        Stream.of(addresses.split(SEPARATOR)),
+                        brokers.stream()
+                                .filter(each -> !each.isEmpty())
+                                .map(each -> Utils.formatAddress(each.host(), each.port())))
+                .distinct()
+                .collect(Collectors.joining(",")));
+    }
 
     /** @throws CliException if no address accepts a connection */
     void requireReachable() {
@@ -46,7 +63,7 @@ public record BootstrapServers(String addresses) {
     List<InetSocketAddress> resolve() {
         try {
             return ClientUtils.parseAndValidateAddresses(
-                    List.of(addresses.split("\\s*,\\s*")), ClientDnsLookup.USE_ALL_DNS_IPS);
+                    List.of(addresses.split(SEPARATOR)), ClientDnsLookup.USE_ALL_DNS_IPS);
         } catch (ConfigException e) {
             throw CliException.usage(
                     "Invalid broker address '" + addresses + "': " + e.getMessage()

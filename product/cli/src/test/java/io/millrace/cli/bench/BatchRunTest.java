@@ -63,6 +63,16 @@ class BatchRunTest {
     }
 
     @Test
+    void staysCloseToThrottledReaders() {
+        BatchRun run = run(1_000, 100);
+        write(run, 0, 0, 0);
+
+        run.readsThrottled();
+
+        assertThat(run.trySend(0, 0)).isFalse();
+    }
+
+    @Test
     void findsAFlippedBit() {
         ByteBuffer batch = EncodedProduce.randomBatch(10, 100).buffer();
         batch.put(500, (byte) (batch.get(500) ^ 1));

@@ -11,11 +11,21 @@ class LoadMeterTest {
     private static final long SECOND = 1_000 * MILLI;
 
     @Test
+    void reportsTheReachedRateIfTheClusterFallsBehind() {
+        var meter = new LoadMeter(0, SECOND);
+        for (int i = 0; i < 1_000; i++) {
+            meter.record(1, i * MILLI, 5 * SECOND + i * MILLI * 10);
+        }
+
+        assertThat(meter.summary().recordsPerSecond()).isCloseTo(100, within(1.0));
+    }
+
+    @Test
     void countsOnlyRecordsThatWereDueInTheMeasuredTime() {
         var meter = new LoadMeter(SECOND, 3 * SECOND);
         meter.record(100, SECOND - 1, SECOND + MILLI);
         meter.record(100, SECOND, SECOND + MILLI);
-        meter.record(100, 3 * SECOND - 1, 4 * SECOND);
+        meter.record(100, 3 * SECOND - 1, 3 * SECOND);
         meter.record(100, 3 * SECOND, 4 * SECOND);
 
         LoadSummary summary = meter.summary();

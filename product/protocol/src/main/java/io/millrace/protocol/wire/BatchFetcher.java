@@ -54,8 +54,13 @@ public final class BatchFetcher {
         changed.put(partition, position);
     }
 
-    /** Fetches once, and returns whether a quota delays the client. A refusal is the exception of its Kafka error code. */
-    public boolean poll(BatchListener listener) throws IOException {
+    /** Reads the throttle time, which follows the correlation id of a response. */
+    public static int throttleMs(ByteBuffer response) {
+        return response.getInt(response.position() + Integer.BYTES);
+    }
+
+    /** Fetches once. A refusal is the exception of its Kafka error code. */
+    public void poll(BatchListener listener) throws IOException {
         List<FetchPartition> named = List.copyOf((sessionId == 0 ? positions : changed).values());
         changed.clear();
         var request = new FetchRequestData()
@@ -70,7 +75,6 @@ public final class BatchFetcher {
         sessionId = response.sessionId();
         sessionEpoch = sessionId == 0 ? 0 : sessionEpoch + 1;
         response.responses().forEach(each -> each.partitions().forEach(partition -> read(partition, listener)));
-        return response.throttleTimeMs() > 0;
     }
 
     private void read(FetchResponseData.PartitionData partition, BatchListener listener) {

@@ -32,9 +32,6 @@ public final class EncodedProduce {
     private final ByteBuffer frame;
     private final int batchAt;
 
-    /** @param throttled whether a quota delays the client */
-    public record Acknowledgement(long baseOffset, boolean throttled) {}
-
     public EncodedProduce(String topic, MemoryRecords batch, String clientId) {
         var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
         request.topicData()
@@ -78,13 +75,18 @@ public final class EncodedProduce {
         return batch.getLong(batch.limit() - STAMP_FROM_END);
     }
 
-    /** Waits for the response to the oldest request. A refusal is the exception of its Kafka error code. */
-    public static Acknowledgement awaitAcknowledgement(WireConnection connection) throws IOException {
+    /** Reads the throttle time, which is the last field of a response. */
+    public static int throttleMs(ByteBuffer response) {
+        return response.getInt(response.limit() - Integer.BYTES);
+    }
+
+    /** Waits for the response to the oldest request, and returns its base offset. A refusal is the exception of its Kafka error code. */
+    public static long awaitAcknowledgement(WireConnection connection) throws IOException {
         ProduceResponseData response = connection.receive(new ProduceResponseData(), VERSION);
         var result = response.responses().iterator().next().partitionResponses().getFirst();
         if (result.errorCode() != Errors.NONE.code()) {
             throw Errors.forCode(result.errorCode()).exception(result.errorMessage());
         }
-        return new Acknowledgement(result.baseOffset(), response.throttleTimeMs() > 0);
+        return result.baseOffset();
     }
 }

@@ -26,8 +26,9 @@ final class AbsentFields {
     private static final String UNTYPED = "\"NULL\"";
 
     /** The STRUCT makes DuckDB name the fields that the query reads from the elements of an empty list. */
-    private static final List<String> TYPES =
-            List.of("TIMESTAMPTZ", "DATE", UNTYPED + "[]", "STRUCT(\"millrace:none\" BOOLEAN)");
+    private static final String STRUCT = "STRUCT(\"millrace:none\" BOOLEAN)";
+
+    private static final List<String> TYPES = List.of("TIMESTAMPTZ", "DATE", UNTYPED + "[]", STRUCT, STRUCT + "[]");
 
     /** In the text of a view, a space follows a name, but never a type. */
     private static final Pattern TOKEN = Pattern.compile("\"(?<name>(?:[^\"]|\"\")*+)\"(?<space> )?|STRUCT\\(");
@@ -38,7 +39,7 @@ final class AbsentFields {
 
     /** An operator has chosen the wrong overload for NULL, or a declared type is wrong. */
     private static final Pattern POSSIBLE =
-            Pattern.compile("Binder Error: (Cannot (compare|mix|combine)|No function matches)");
+            Pattern.compile("Binder Error: (Cannot (compare|mix|combine|extract field)|No function matches)");
 
     /** The mistake that the user has to see, instead of one about absent fields. */
     private static final Pattern UNRELATED = Pattern.compile("Catalog Error|Binder Error: (Referenced|.*GROUP BY)");

@@ -159,6 +159,17 @@ class EvaluatorsTest {
     }
 
     @Test
+    void readsFieldOfElementThatIsChosenFromAbsentList() {
+        for (String element : List.of("list_filter(value.tags, lambda x: x.k = 'a')[1]", "list_sort(value.tags)[1]")) {
+            assertThat(run(
+                            "SELECT " + element + ".v AS v FROM t",
+                            records("{}", "{'tags':[]}", "{'tags':[{'k':'a','v':1}]}")))
+                    .as(element)
+                    .containsExactly("0 null {'v':null} []", "1 null {'v':null} []", "2 null {'v':1} []");
+        }
+    }
+
+    @Test
     void warnsOfTypesInAnyRecordOfTheBatch() {
         run("SELECT value.a.b FROM t", records("{'a':null}", "{'a':null}", "{'a':1}"));
         run("SELECT value.l FROM t", records("{'l':['a']}", "{'l':[1]}", "{'l':['a',1]}"));

@@ -26,9 +26,14 @@ final class TextRounding {
     /** The types and functions of a syntax tree that can convert text to a number without a cast. */
     private static final Pattern CONVERTING = Pattern.compile("COMPARE_(?!LESS|GREATER).*|JOIN|CASE_EXPR|nullif");
 
+    private static final String UNCHECKED =
+            "Cannot check whether this query compares text with integers, which rounds fractions in the text."
+                    + " If it does, write numbers without quotes, and cast text with ::DOUBLE.";
+
     private final Engine engine;
     private final boolean mayRound;
     private final Supplier<String> withoutFiles;
+    private final Supplier<List<JsonNode>> writtenCasts = Suppliers.memoize(this::findWrittenCasts);
 
     /** A continuous query runs with the same types for each batch. */
     private final Map<List<String>, List<String>> warningsByViews = new HashMap<>();
@@ -44,9 +49,13 @@ final class TextRounding {
                                 && decimalPlaces(literal.path("text")) > 0);
     }
 
-    /** Examines the plan for the current views, and returns warnings. A query with a mistake has no plan, and fails when it runs. */
-    List<String> check(List<TopicTable> tables) {
+    /**
+     * Examines the plan for the current views, runs the work, and returns warnings. A missing plan is remembered only if the work succeeds,
+     * because a query that cannot be bound gets a plan once its absent fields are declared.
+     */
+    List<String> check(List<TopicTable> tables, Runnable work) {
         if (!mayRound) {
+            work.run();
             return List.of();
         }
         if (warningsByViews.size() > REMEMBERED_MAX) {
@@ -55,8 +64,9 @@ final class TextRounding {
         List<String> views = tables.stream()
                 .map(table -> table.viewText(true) + table.isComplete())
                 .toList();
-        return Objects.requireNonNullElse(
-                warningsByViews.computeIfAbsent(views, _ -> examineKnownTypes(tables)), List.of());
+        warningsByViews.computeIfAbsent(views, _ -> examineKnownTypes(tables));
+        work.run();
+        return warningsByViews.computeIfAbsent(views, _ -> List.of(UNCHECKED));
     }
 
     /** A field without values is text until all records are read, which is no cause for a warning. */
@@ -80,7 +90,7 @@ final class TextRounding {
         if (!plan.has("plans")) {
             return null;
         }
-        List<JsonNode> written = writtenCasts();
+        List<JsonNode> written = writtenCasts.get();
         List<JsonNode> compared = comparedOperands(plan).toList();
         List<String> warnings = new ArrayList<>();
         for (JsonNode cast : casts(plan).toList()) {
@@ -108,7 +118,7 @@ final class TextRounding {
     }
 
     /** Returns the positions of the casts in the query, and of the uses of their aliases. */
-    private List<JsonNode> writtenCasts() {
+    private List<JsonNode> findWrittenCasts() {
         JsonNode tree = Query.readTree(engine, "json_serialize_sql(" + SqlText.literal(withoutFiles.get()) + ')');
         List<JsonNode> aliases = casts(tree).map(cast -> cast.path("alias")).toList();
         Stream<JsonNode> uses = tree.findParents("column_names").stream()

@@ -59,7 +59,7 @@ public final class TopicQuery {
                 inferUnreadTables();
                 if (!isOutdated()) {
                     // A late record can give text to a field without values, which leaves the view unchanged.
-                    roundingWarnings = textRounding.check(tables);
+                    roundingWarnings = textRounding.check(tables, () -> {});
                     return;
                 }
             } catch (QueryException e) {
@@ -99,10 +99,7 @@ public final class TopicQuery {
     private void attempt(Runnable work) {
         try {
             tables.forEach(TopicTable::bind);
-            runWithAbsentFields(() -> {
-                roundingWarnings = textRounding.check(tables);
-                work.run();
-            });
+            runWithAbsentFields(() -> roundingWarnings = textRounding.check(tables, work));
             tables.forEach(TopicTable::rethrowFailure);
         } finally {
             tables.forEach(TopicTable::closeScans);

@@ -109,6 +109,17 @@ class TopicQueryTest {
     }
 
     @Test
+    void warnsIfRoundingCannotBeChecked(@TempDir Path directory) throws IOException {
+        topics.values("u", "{'n':2}");
+        Path file = Files.writeString(directory.resolve("p.csv"), "id\n2\n");
+        topics.query("SELECT count(*) FROM u, query_table('" + file + "') WHERE value.n = '1.5'");
+        expectWarning("Cannot check", "::DOUBLE");
+
+        // This query lacks a plan only until its absent field has a type.
+        expectFailure("SELECT year(value.paid) FROM u WHERE value.n = '1.5'", "would be rounded");
+    }
+
+    @Test
     void warnsOfSortKeysThatLookLikeSelectedFields() {
         topics.values("t", "{'time':1,'key':2}");
         for (String sql : List.of(

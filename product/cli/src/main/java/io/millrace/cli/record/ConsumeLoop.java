@@ -73,7 +73,9 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                     return false;
                 }
                 commit();
-                if (emptyPolls % EMPTY_POLLS_PER_CHECK == EMPTY_POLLS_PER_CHECK - 1) {
+                if (selection.untilEnd()) {
+                    checkProgress(emptyPolls * POLL_TIMEOUT.toMillis());
+                } else if (emptyPolls % EMPTY_POLLS_PER_CHECK == EMPTY_POLLS_PER_CHECK - 1) {
                     checkConnection();
                 }
             }
@@ -212,12 +214,24 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         printed.clear();
     }
 
-    /** Kafka's consumer waits silently for an unreachable broker. This tells the user, or fails with {@code --until-end}. */
-    private void checkConnection() {
+    /** Other brokers get {@code --timeout} to take over. After that the command fails without a connection, and otherwise says that it waits. */
+    private void checkProgress(long silentMs) {
+        if (silentMs == 0 || silentMs % client.timeoutMs() != 0) {
+            return;
+        }
         Optional<String> error = client.bootstrapServers().connectionError();
-        if (error.isPresent() && selection.untilEnd()) {
+        if (error.isPresent()) {
             throw new TimeoutException("cannot connect to " + client.bootstrap() + " any more: " + error.get());
         }
+        if (silentMs == client.timeoutMs() && assigned && !isDone()) {
+            System.err.println(
+                    "millrace: Still waiting for records. 'millrace doctor' shows whether a partition has no leader.");
+        }
+    }
+
+    /** Kafka's consumer waits silently for an unreachable broker. This tells the user. */
+    private void checkConnection() {
+        Optional<String> error = client.bootstrapServers().connectionError();
         if (error.isPresent() && !disconnected) {
             System.err.println(
                     "millrace: Cannot connect to " + client.bootstrap() + ": " + error.get() + ". Retrying.");

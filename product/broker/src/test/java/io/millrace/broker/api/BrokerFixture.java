@@ -2,8 +2,11 @@ package io.millrace.broker.api;
 
 import io.millrace.broker.api.records.ProduceHandler;
 import io.millrace.broker.verification.TransactionVerifier;
+import io.millrace.metadata.BrokerState;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
@@ -13,12 +16,14 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.SchemaRules;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.SchemaValidator;
+import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.store.LogDirectories;
@@ -131,6 +136,20 @@ public final class BrokerFixture implements AutoCloseable {
 
     public Uuid create(String topic, int partitions) {
         return cluster.create(topic, partitions);
+    }
+
+    /** Creates a partition that this broker has taken over with one record. Its in-sync follower, broker 1, has not fetched. */
+    public void createBehindEarlierLeader(String topic) {
+        cluster.apply(new RaiseFeatureLevel(FeatureLevel.LATEST));
+        cluster.register(1, false, TestCluster.LISTENER);
+        cluster.register(2, false, TestCluster.LISTENER);
+        cluster.create(topic, List.of(List.of(2, 0, 1)), Map.of());
+        PartitionLog log = partition(topic, 0).log().join();
+        var appended = new CompletableFuture<Boolean>();
+        log.append(new LogAppend(batch("a"), 0, LogAppend.Origin.CLIENT, _ -> appended.complete(true)));
+        appended.orTimeout(1, TimeUnit.MINUTES).join();
+        partition(topic, 0).durable(log.end()); // the log reports that on its own thread
+        cluster.changeState(2, BrokerState.FENCED);
     }
 
     public void configure(String topic, Map<String, String> configs) {

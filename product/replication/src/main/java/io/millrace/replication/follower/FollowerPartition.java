@@ -217,6 +217,11 @@ final class FollowerPartition {
             return;
         }
         failures.setPlain(0);
+        if (response.lastStableOffset() >= 0) { // unknown while the high watermark may be behind an earlier leader's
+            partition
+                    .confirmation()
+                    .leaderHasCommitted(leaderEpoch, response.logStartOffset(), response.highWatermark());
+        }
         if (fetcher.waitsForSpace(this, batches)) {
             batches = EMPTY;
         }

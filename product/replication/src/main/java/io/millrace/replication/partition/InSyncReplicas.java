@@ -60,6 +60,12 @@ public final class InSyncReplicas {
         return Errors.NONE;
     }
 
+    /** Whether this broker leads, and a high watermark of its own includes all that earlier leaders may have committed. */
+    public boolean coversEarlierLeaders(long highWatermark) {
+        LeaderState leader = role.leader();
+        return leader != null && highWatermark >= leader.epochStartOffset();
+    }
+
     public boolean hasFollowers() {
         LeaderState leader = role.leader();
         return leader != null && leader.hasFollowers();

@@ -26,8 +26,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks whether this replica's log is known to be complete. A log that was found on disk is not: it may be cut, or an older copy. It is
- * confirmed when a leader adds it to the in-sync replicas, or by a {@link ReplicaComparison} when this broker is elected before that. Such a
- * leader rejects requests and commits nothing meanwhile. Safe for any thread.
+ * confirmed when a leader adds it to the in-sync replicas. If it is among them from the start, as after an undelete, it is confirmed when it
+ * has the leader's committed records. If this broker is elected before that, a {@link ReplicaComparison} decides. Such a leader rejects
+ * requests and commits nothing meanwhile. Safe for any thread.
  */
 public final class LogConfirmation {
     private static final Logger LOG = LoggerFactory.getLogger(LogConfirmation.class);
@@ -44,11 +45,14 @@ public final class LogConfirmation {
     /** The log's lost end at the last {@link #markContinuous}. */
     private volatile long continuousLostEnd = Long.MIN_VALUE;
 
+    private volatile @Nullable Committed atLeader;
     private volatile @Nullable Round round;
     private volatile @Nullable Runnable onComparison;
 
     /** Completes when there is no round; null once it has. */
     private volatile @Nullable CompletableFuture<Void> ended;
+
+    private record Committed(int leaderEpoch, long startOffset, long endOffset) {}
 
     /** The comparison of one leader epoch. */
     private static final class Round {
@@ -81,6 +85,13 @@ public final class LogConfirmation {
     /** Marks the log as one that may have been found on disk. To be called before the partition is used. */
     public void require() {
         confirmed = false;
+    }
+
+    /** Notes the range of all committed records, from a leader that has found no divergence in this log. */
+    public void leaderHasCommitted(int leaderEpoch, long startOffset, long endOffset) {
+        if (!confirmed) {
+            atLeader = new Committed(leaderEpoch, startOffset, endOffset);
+        }
     }
 
     /** Records that the log is in sync, or is copied from its start. From now on the other replicas keep the tombstones that it lacks. */
@@ -270,7 +281,7 @@ public final class LogConfirmation {
             markContinuous(log);
             forgetLostEnd(log);
         }
-        confirmed |= next.image().replicas().size() == 1;
+        confirmed |= next.image().replicas().size() == 1 || (log != null && hasCaughtUpInSync(log, next));
         Round current = round;
         if (log == null
                 || !next.isLeader()
@@ -293,6 +304,18 @@ public final class LogConfirmation {
         return inSync.size() > 1
                 && inSync.contains(next.brokerId())
                 && !role.leaderAndEpoch().image().inSync().contains(next.brokerId());
+    }
+
+    /** Applies a leader's conditions for joining the in-sync replicas. While this log stays among them, it misses no later commit. */
+    private boolean hasCaughtUpInSync(PartitionLog log, LeaderAndEpoch next) {
+        Committed required = atLeader;
+        return required != null
+                && role.isFollowing(required.leaderEpoch())
+                && !role.isTruncating()
+                && role.leaderAndEpoch().image().inSync().contains(next.brokerId())
+                && next.image().inSync().contains(next.brokerId())
+                && log.logStartOffset() >= required.startOffset()
+                && log.end().offset() >= required.endOffset();
     }
 
     private void forgetLostEnd(PartitionLog log) {

@@ -29,6 +29,8 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Broker 2 follows broker 1 under leader epoch 5. */
 class FollowerPartitionTest implements FollowerPartition.Fetcher {
@@ -171,6 +173,41 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
         respond(records(3, 2).setHighWatermark(5));
         respond(records(8, 2).setHighWatermark(5));
         assertThat(log.end().offset()).isEqualTo(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "caught up, 0, 3, 3, false",
+        "lacks committed records, 0, 4, 4, true",
+        "leader may have committed more, 0, 3, -1, true",
+        "has deleted records, 1, 3, 3, true"
+    })
+    void followerThatStartsInSyncComparesAtItsElectionUnlessItHasCaughtUp(
+            String state, long start, long committed, long stable, boolean compares) {
+        partition.confirmation().require();
+        respond(records(0, 3)
+                .setLogStartOffset(start)
+                .setHighWatermark(committed)
+                .setLastStableOffset(stable));
+
+        elect();
+
+        assertThat(partition.confirmation().isComparing()).as(state).isEqualTo(compares);
+    }
+
+    @Test
+    void followerOutsideTheInSyncReplicasComparesAtItsElection() {
+        partition.confirmation().require();
+        partition.update(new PartitionImage(List.of(1, 2), List.of(1), 1, 5, 1), TopicSettings.DEFAULTS);
+        respond(records(0, 3).setHighWatermark(3).setLastStableOffset(3));
+
+        elect();
+
+        assertThat(partition.confirmation().isComparing()).isTrue();
+    }
+
+    private void elect() {
+        partition.update(new PartitionImage(List.of(1, 2), List.of(2), 2, 6, 2), TopicSettings.DEFAULTS);
     }
 
     /** Gives the log three records that this follower has not fetched. */

@@ -30,6 +30,7 @@ import org.apache.kafka.common.message.FetchResponseData.AbortedTransaction;
 import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FetchResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -166,7 +167,11 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
                         requested.fetchOffset(), Math.max(0, limits.maxBytes()), limits.end(), limits.atLeastOneBatch())
                 : LogSlice.empty();
         replication.sent(partition, follower.brokerId(), records.sizeInBytes());
-        return dataWithoutRecords(partition, log, requested).setRecords(records);
+        PartitionData data = dataWithoutRecords(partition, log, requested).setRecords(records);
+        // An unknown last stable offset tells the follower that more may be committed.
+        return partition.inSyncReplicas().coversEarlierLeaders(data.highWatermark())
+                ? data
+                : data.setLastStableOffset(FetchResponse.INVALID_LAST_STABLE_OFFSET);
     }
 
     /** True for a throttled follower. It gets no records now, so new records do not end its fetch. */

@@ -6,6 +6,7 @@ import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.CountingRequestContext;
 import io.millrace.broker.api.FetchRequests;
 import io.millrace.broker.api.TestCluster;
+import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
@@ -191,6 +192,22 @@ class FetchHandlerTest {
         assertThat(error(VERSION_WITH_IDS, request)).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
         assertThat(error(VERSION_WITH_NAMES, FetchRequests.of("t", 0, 0).setReplicaId(1)))
                 .isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
+    }
+
+    @Test
+    void followerGetsNoLastStableOffsetWhileMoreMayBeCommitted() throws Exception {
+        broker.createBehindEarlierLeader("t");
+        FetchRequestData request =
+                withEpoch(broker.partition("t", 0).leaderEpoch()).setReplicaId(1);
+
+        PartitionData behind = FetchRequests.only(send(VERSION_WITH_NAMES, request));
+        assertThat(BrokerFixture.values(behind.records())).containsExactly("a");
+        assertThat(behind.lastStableOffset()).isEqualTo(-1);
+
+        broker.cluster.changeState(1, BrokerState.FENCED); // lets the high watermark advance
+        FetchRequests.only(request).setFetchOffset(1);
+        assertThat(FetchRequests.only(send(VERSION_WITH_NAMES, request)).lastStableOffset())
+                .isOne();
     }
 
     /** Otherwise a client could make records count as replicated. */

@@ -49,6 +49,17 @@ record LedLog(Partition partition, PartitionLog log, TieredReads reads) {
         return new LedLog(partition, partition.log().join(), replicas.reads());
     }
 
+    /** The high watermark. Fails while a new leader does not know it, because committed records would count as missing. */
+    long committedEnd() {
+        long end = partition.highWatermark().offset();
+        if (!partition.inSyncReplicas().coversEarlierLeaders(end)) {
+            throw Errors.OFFSET_NOT_AVAILABLE.exception(
+                    "The new leader of " + partition.id().topicPartition()
+                            + " is waiting for its followers. Try again, or see 'millrace doctor'.");
+        }
+        return end;
+    }
+
     /** Visits the records from an offset to the end of the next batch, and returns the offset after them, or the first one that was declined. */
     long readBatch(long offset, Predicate<Record> visitor) throws IOException {
         LogPosition limit = partition.highWatermark();
@@ -91,10 +102,7 @@ record LedLog(Partition partition, PartitionLog log, TieredReads reads) {
 
     /** Selects the offsets that still have a record. Remote records are never compacted, so they are not downloaded for this. */
     Set<Long> existing(NavigableSet<Long> offsets) throws IOException {
-        long end = partition.highWatermark().offset();
-        if (!offsets.isEmpty() && offsets.last() >= end && end < log.end().offset()) {
-            throw Errors.OFFSET_NOT_AVAILABLE.exception(); // a new leader does not know yet what is committed
-        }
+        long end = committedEnd();
         Set<Long> found = new HashSet<>();
         long next = log.logStartOffset();
         for (long offset : offsets.headSet(end)) {

@@ -95,7 +95,7 @@ public record ListDeadLettersOperation(ShareRequests requests)
                                 : "The dead-letter topic " + name + " does not exist")
                         + ". 'millrace queue create' sets one up."));
         LedLog log = LedLog.of(requests.replicas(), name, request.partition());
-        long end = Math.min(request.endOffset(), log.partition().highWatermark().offset());
+        long end = Math.min(request.endOffset(), log.committedEnd());
         long next = Math.max(request.offset(), log.log().logStartOffset());
         var page = new PageContents(request.group(), requests.image().get());
         while (next < end && page.hasRoom()) {

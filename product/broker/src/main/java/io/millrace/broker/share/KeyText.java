@@ -14,6 +14,7 @@ import java.util.zip.CRC32C;
 final class KeyText extends OutputStream {
     private static final int TEXT_BYTES_MAX = 48;
     private static final int BINARY_BYTES_MAX = 16;
+    private static final char REPLACEMENT_CHARACTER = 0xfffd;
 
     private final byte[] start = new byte[TEXT_BYTES_MAX];
     private final CRC32C checksum = new CRC32C();
@@ -40,6 +41,9 @@ final class KeyText extends OutputStream {
         record.copyKeyTo(this);
         int shown = Math.min(size, TEXT_BYTES_MAX);
         String text = new String(start, 0, shown, StandardCharsets.UTF_8);
+        if (shown < size && text.charAt(text.length() - 1) == REPLACEMENT_CHARACTER) {
+            text = text.substring(0, text.length() - 1); // the limit has split a character
+        }
         if (!isPrintable(text)) {
             shown = Math.min(size, BINARY_BYTES_MAX);
             text = "0x" + HexFormat.of().formatHex(start, 0, shown);
@@ -49,7 +53,7 @@ final class KeyText extends OutputStream {
 
     private static boolean isPrintable(String text) {
         for (int i = 0; i < text.length(); i++) {
-            if (Character.isISOControl(text.charAt(i)) || text.charAt(i) == 0xfffd) {
+            if (Character.isISOControl(text.charAt(i)) || text.charAt(i) == REPLACEMENT_CHARACTER) {
                 return false;
             }
         }

@@ -116,6 +116,24 @@ class SliceBatchesTest {
         }
     }
 
+    @Test
+    void longKeysStayReadableAndDistinctWhenTheyAreCutWithinACharacter() throws IOException {
+        String start = "k".repeat(47);
+        MemoryRecords batch = MemoryRecords.withRecords(
+                Compression.NONE,
+                new SimpleRecord(Utils.utf8(start + "ä"), new byte[0]),
+                new SimpleRecord(Utils.utf8(start + "ö"), new byte[0]));
+        try (FileChannel channel =
+                FileChannel.open(Files.write(folder.resolve("segment"), Utils.toArray(batch.buffer())))) {
+            var facts = new SliceFacts(
+                    SliceBatches.of(new LogSlice(channel, 0, batch.sizeInBytes(), 2, () -> {}, _ -> {})));
+
+            assertThat(facts.apply(0).key())
+                    .startsWith(start + "...")
+                    .isNotEqualTo(facts.apply(1).key());
+        }
+    }
+
     private void append(String codec, long firstOffset, long lastOffset, long... offsets) {
         try (var builder = MemoryRecords.builder(
                 ByteBuffer.allocate(1_000), Compression.of(codec).build(), TimestampType.CREATE_TIME, firstOffset)) {

@@ -1,11 +1,13 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.peer.PeerPosition;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.leader.LogAppender;
 
 /** The log appenders of Ratis: on the leader, each sends the log to one follower. Thread-safe. */
@@ -18,9 +20,23 @@ final class LogAppenders {
         all.add(appender);
     }
 
-    /** Records the term in a follower's response. */
-    void responded(long followerTerm) {
+    /**
+     * Records the term in a follower's response, and reports a newer one to the leader. The appender would do that under the server's lock, which
+     * a leader that steps down holds while it waits up to 5 s for its appenders.
+     *
+     * @throws IOException if the term is newer, so that the appender does not get the response
+     */
+    void responded(RaftPeerId follower, long followerTerm, long leaderTerm) throws IOException {
         highestFollowerTerm.accumulateAndGet(followerTerm, Math::max);
+        if (followerTerm <= leaderTerm) {
+            return;
+        }
+        for (LogAppender appender : running()) {
+            if (appender.getFollowerId().equals(follower)) {
+                var _ = appender.getLeaderState().onFollowerTerm(appender.getFollower(), followerTerm);
+            }
+        }
+        throw new IOException("Peer " + follower + " has the newer term " + followerTerm);
     }
 
     long highestFollowerTerm() {

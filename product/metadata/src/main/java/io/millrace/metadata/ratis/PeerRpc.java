@@ -109,7 +109,7 @@ final class PeerRpc implements RaftServerRpc {
         AppendEntriesReplyProto reply = AppendEntriesReplyProto.parseFrom(
                 call(request.getServerRequest(), PeerRequestType.APPEND_ENTRIES, request, timeout));
         timeouts.answered(request.getLeaderTerm(), start, System.nanoTime());
-        appenders.responded(reply.getTerm());
+        appenders.responded(receiver(request.getServerRequest()), reply.getTerm(), request.getLeaderTerm());
         return reply;
     }
 
@@ -121,12 +121,16 @@ final class PeerRpc implements RaftServerRpc {
                     PeerRequestType.INSTALL_SNAPSHOT,
                     request,
                     timeout.multipliedBy(SNAPSHOT_TIMEOUT_FACTOR)));
-            appenders.responded(reply.getTerm());
+            appenders.responded(receiver(request.getServerRequest()), reply.getTerm(), request.getLeaderTerm());
             return reply;
         } catch (IOException e) {
             pause();
             throw e;
         }
+    }
+
+    private static RaftPeerId receiver(RaftRpcRequestProto header) {
+        return RaftPeerId.valueOf(header.getReplyId());
     }
 
     private static void pause() {
@@ -151,16 +155,12 @@ final class PeerRpc implements RaftServerRpc {
 
     private CompletableFuture<byte[]> send(
             RaftRpcRequestProto header, PeerRequestType type, MessageLite request, Duration responseTimeout) {
-        return network.call(
-                RaftPeerId.valueOf(header.getReplyId()).toString(),
-                type.code(),
-                request.toByteArray(),
-                responseTimeout);
+        return network.call(receiver(header).toString(), type.code(), request.toByteArray(), responseTimeout);
     }
 
     private static byte[] await(RaftRpcRequestProto header, PeerRequestType type, CompletableFuture<byte[]> reply)
             throws IOException {
-        String peer = RaftPeerId.valueOf(header.getReplyId()).toString();
+        String peer = receiver(header).toString();
         try {
             return reply.get();
         } catch (InterruptedException e) {

@@ -335,6 +335,10 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         }
     }
 
+    LogAppenders appenders() {
+        return appenders;
+    }
+
     private boolean reachesAllPeers() {
         return appenders.highestFollowerTerm() <= division.getInfo().getCurrentTerm()
                 && division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()

@@ -102,7 +102,10 @@ record ControlledShutdown(
             boolean transferred = StartupWait.await(
                             membership.transferLeadership(successor.get()).thenApply(nothing -> true), CONTROLLER_MAX)
                     .isPresent();
-            LOG.info("Broker {} is {} the active controller", successor.get(), transferred ? "now" : "not yet");
+            LOG.info(
+                    "Broker {} is {} the active controller",
+                    RatisSettings.brokerId(successor.get()),
+                    transferred ? "now" : "not yet");
         }
     }
 

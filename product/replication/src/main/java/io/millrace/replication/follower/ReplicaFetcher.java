@@ -3,6 +3,7 @@ package io.millrace.replication.follower;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.throttle.ByteRate;
+import io.millrace.replication.throttle.FetchCost;
 import io.millrace.replication.throttle.ReplicationThrottle;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -64,6 +65,9 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     private @Nullable FetchResponseAppends appends;
     /** Start of the fetch or of the appends that are in progress. */
     private long busySinceNanos;
+
+    /** According to the last response. */
+    private volatile long tolerableCopyRate = Long.MAX_VALUE;
 
     private boolean retryScheduled;
     private boolean backingOff;
@@ -179,7 +183,10 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
             return false;
         }
         long nowNanos = environment.nanoTime().getAsLong();
-        rate.take(batches.remaining(), nowNanos);
+        rate.take(
+                batches.remaining(),
+                throttle.givesWay(partition.partition()) ? tolerableCopyRate : Long.MAX_VALUE,
+                nowNanos);
         pause(partition);
         rate.whenReady(nowNanos, this::schedule, () -> {
             partition.throttlingEnded();
@@ -375,7 +382,9 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
                 failures = 0;
                 appends = newAppends;
                 received.removeIf(partition -> !partition.isWriting());
-                busySinceNanos = environment.nanoTime().getAsLong();
+                long nowNanos = environment.nanoTime().getAsLong();
+                tolerableCopyRate = FetchCost.tolerableRate(fetched.response(), nowNanos - busySinceNanos);
+                busySinceNanos = nowNanos;
                 return true;
             }
         }

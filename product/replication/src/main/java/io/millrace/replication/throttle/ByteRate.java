@@ -33,8 +33,13 @@ public final class ByteRate {
 
     /** Counts transferred bytes, and returns the {@link #waitNanos} after them. */
     public long take(int bytes, long nowNanos) {
+        return take(bytes, Long.MAX_VALUE, nowNanos);
+    }
+
+    /** @param lowerRate applies to these bytes if it is below the limit */
+    public long take(int bytes, long lowerRate, long nowNanos) {
         double rate = (double) Math.max(1, bytesPerSecond);
-        return bucket.add(Math.min(bytes, rate * WAIT_SECONDS_MAX), rate, 0, nowNanos);
+        return bucket.add(Math.min(bytes * Math.max(1, rate / lowerRate), rate * WAIT_SECONDS_MAX), rate, 0, nowNanos);
     }
 
     /**

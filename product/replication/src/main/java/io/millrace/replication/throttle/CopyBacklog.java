@@ -26,7 +26,9 @@ public final class CopyBacklog {
             offsets += RecordBatchFormat.lastOffsetDelta(batches, at) + 1L;
         }
         if (offsets > gained) {
-            return true;
+            // A replica at the high watermark may be joining the in-sync replicas. Its pause would be the producers'
+            // too.
+            return RecordBatchFormat.baseOffset(batches, 0) < leaderHighWatermark;
         }
         gained -= offsets;
         return false;

@@ -112,9 +112,18 @@ public final class ReplicationThrottle {
     private boolean hasRequestedRate(Partition partition, int follower) {
         return requestedRate != MovePlan.DEFAULT_RATE
                 && partition.leaderAndEpoch().image().reassignment().adding().contains(follower)
-                && repair.move(partition.id().topicId(), partition.id().partition())
-                        .filter(move -> move.kind() == MoveKind.REQUESTED)
-                        .isPresent();
+                && isMoved(partition, MoveKind.REQUESTED);
+    }
+
+    /** Whether a copy slows down by its {@link FetchCost}. Repairs are urgent, and the moves of an operator keep their rate. */
+    public boolean givesWay(Partition partition) {
+        return isMoved(partition, MoveKind.BALANCE);
+    }
+
+    private boolean isMoved(Partition partition, MoveKind kind) {
+        return repair.move(partition.id().topicId(), partition.id().partition())
+                .filter(move -> move.kind() == kind)
+                .isPresent();
     }
 
     private boolean isAddedAutomatically(Partition partition) {

@@ -28,9 +28,13 @@ import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class ReplicationThrottleTest {
     @Test
@@ -106,6 +110,40 @@ class ReplicationThrottleTest {
         assertThat(LongStream.of(100, 100, 101, 105, 105, 105)
                         .mapToObj(highWatermark -> backlog.isReducedBy(twoRecords, highWatermark)))
                 .containsExactly(true, true, true, false, false, true);
+        assertThat(new CopyBacklog().isReducedBy(twoRecords, 0)).as("caught up").isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "fast, 1000000, 99, 50000000, 20",
+        "slow, 1000000, 250, 50000000, 500",
+        "the limit is lower, 1000000, 250, 1000000, 1000",
+        "the leader has waited for records, 100000, 400, 50000000, 2",
+        "a broker has paused, 1000000, 30000, 50000000, 4000"
+    })
+    void waitsTwiceAsLongAsASlowFetchHasTaken(String fetch, int bytes, long fetchMs, long limit, long waitMs) {
+        var partition = new FetchResponseData.PartitionData()
+                .setRecords(MemoryRecords.readableRecords(ByteBuffer.allocate(bytes)));
+        var response = new FetchResponseData()
+                .setResponses(
+                        List.of(new FetchResponseData.FetchableTopicResponse().setPartitions(List.of(partition))));
+        ByteRate rate = new ByteRate();
+        rate.limit(limit);
+
+        long waitNanos = rate.take(bytes, FetchCost.tolerableRate(response, TimeUnit.MILLISECONDS.toNanos(fetchMs)), 0);
+
+        assertThat(TimeUnit.NANOSECONDS.toMillis(waitNanos)).as(fetch).isEqualTo(waitMs);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void onlyBalancingGivesWay(MoveKind kind) {
+        ReplicationThrottle throttle = new ReplicationThrottle();
+        RepairImage repair = RepairImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(kind, List.of(1)));
+        throttle.changed(ClusterImage.EMPTY.withRepair(repair), ImageDelta.EMPTY);
+
+        assertThat(throttle.givesWay(partition(List.of(1), new Reassignment(List.of(2), List.of()))))
+                .isEqualTo(kind == MoveKind.BALANCE);
     }
 
     @Test

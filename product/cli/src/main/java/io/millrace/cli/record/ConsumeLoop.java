@@ -11,14 +11,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.InvalidTopicException;
@@ -41,6 +44,9 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private final Map<TopicPartition, OffsetAndMetadata> printed = new HashMap<>();
     /** Where to stop, only with {@code --until-end} or {@code --to}. */
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
+
+    /** As of the start. The consumer discards its metadata when it reaches no broker. */
+    private List<PartitionInfo> topicPartitions = List.of();
 
     private long remaining;
     private boolean assigned;
@@ -142,10 +148,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
 
     private Set<Integer> existingPartitions() {
         try {
-            List<PartitionInfo> partitions = consumer.partitionsFor(selection.topic());
-            return partitions == null
-                    ? Set.of()
-                    : partitions.stream().map(PartitionInfo::partition).collect(Collectors.toSet());
+            topicPartitions = Objects.requireNonNullElse(consumer.partitionsFor(selection.topic()), List.of());
+            return topicPartitions.stream().map(PartitionInfo::partition).collect(Collectors.toSet());
         } catch (InvalidTopicException e) {
             throw CliException.usage(
                     "Invalid topic name '" + selection.topic() + "'. Use up to 249 letters, digits, '.', '_' and '-'.",
@@ -176,8 +180,12 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         return remaining == 0
                 || (selection.untilEnd()
                         && assigned
-                        && endOffsets.entrySet().stream()
-                                .allMatch(end -> consumer.position(end.getKey()) >= end.getValue()));
+                        && endOffsets.keySet().stream().noneMatch(this::isUnfinished));
+    }
+
+    private boolean isUnfinished(TopicPartition partition) {
+        Long end = endOffsets.get(partition);
+        return end != null && consumer.position(partition) < end;
     }
 
     private void print(TopicPartition partition, List<ConsumerRecord<byte[], byte[]>> records) {
@@ -214,19 +222,27 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         printed.clear();
     }
 
-    /** Other brokers get {@code --timeout} to take over. After that the command fails without a connection, and otherwise says that it waits. */
+    /** After {@code --timeout} without records, fails if neither a bootstrap broker nor a needed replica is reachable. Otherwise says that it waits. */
     private void checkProgress(long silentMs) {
-        if (silentMs == 0 || silentMs % client.timeoutMs() != 0) {
+        if (silentMs == 0 || silentMs % client.timeoutMs() != 0 || isDone()) {
             return;
         }
-        Optional<String> error = client.bootstrapServers().connectionError();
+        Optional<String> error =
+                client.bootstrapServers().with(neededReplicas()).connectionError();
         if (error.isPresent()) {
             throw new TimeoutException("cannot connect to " + client.bootstrap() + " any more: " + error.get());
         }
-        if (silentMs == client.timeoutMs() && assigned && !isDone()) {
+        if (silentMs == client.timeoutMs() && assigned) {
             System.err.println(
                     "millrace: Still waiting for records. 'millrace doctor' shows whether a partition has no leader.");
         }
+    }
+
+    private List<Node> neededReplicas() {
+        return topicPartitions.stream()
+                .filter(each -> !assigned || isUnfinished(new TopicPartition(each.topic(), each.partition())))
+                .flatMap(each -> Stream.of(each.replicas()))
+                .toList();
     }
 
     /** Kafka's consumer waits silently for an unreachable broker. This tells the user. */

@@ -64,7 +64,7 @@ public class IndexLookUp {
             CompletableFuture<AppendOutcome> last = new CompletableFuture<>();
             for (int k = i; k < i + BATCHES_IN_FLIGHT; k++) {
                 boolean isLast = k == i + BATCHES_IN_FLIGHT - 1;
-                written.append(new LogAppend(
+                written.append(LogAppend.of(
                         BenchmarkBatches.batch("none", RECORDS, 1_000_000L + k),
                         0,
                         LogAppend.Origin.CLIENT,

@@ -73,7 +73,7 @@ final class SingleBroker implements AutoCloseable {
     private void write(TopicIdPartition partition) {
         PartitionLog log = logs.open(partition, LogConfig.DEFAULTS).join();
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-        log.append(new LogAppend(
+        log.append(LogAppend.of(
                 BenchmarkBatches.batch("none", RECORDS, System.currentTimeMillis()),
                 0,
                 LogAppend.Origin.CLIENT,

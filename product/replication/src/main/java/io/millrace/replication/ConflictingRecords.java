@@ -90,7 +90,7 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Meta
                 copy.sizeInBytes() == 0 ? copy.restart(first) : CompletableFuture.completedFuture(null);
         return started.thenCompose(_ -> {
                     CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-                    copy.append(new LogAppend(
+                    copy.append(LogAppend.of(
                             part.batches(), part.epoch(), LogAppend.Origin.REPLICATION, outcome::complete));
                     return outcome;
                 })

@@ -5,7 +5,7 @@ import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.replication.follower.ReplicationEnvironment;
-import io.millrace.replication.partition.InSyncReplicas;
+import io.millrace.replication.partition.Partition;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Supplier;
@@ -28,7 +28,7 @@ final class IsrUpdates {
     private List<Update> pending = new ArrayList<>();
     private boolean inFlight;
 
-    private record Update(InSyncReplicas partition, InSyncChange change) {}
+    private record Update(Partition partition, InSyncChange change) {}
 
     /** @param emptyCommand creates a command without changes that has this broker's id and current broker epoch */
     IsrUpdates(ReplicationEnvironment environment, Supplier<AlterPartitions> emptyCommand) {
@@ -36,7 +36,7 @@ final class IsrUpdates {
         this.emptyCommand = emptyCommand;
     }
 
-    void send(InSyncReplicas partition, InSyncChange change) {
+    void send(Partition partition, InSyncChange change) {
         synchronized (this) {
             pending.add(new Update(partition, change));
             if (inFlight) {
@@ -89,7 +89,7 @@ final class IsrUpdates {
                     : Errors.UNKNOWN_SERVER_ERROR;
             if (error != Errors.NONE && error != Errors.NEW_LEADER_ELECTED) {
                 LOG.debug("The controller rejected the in-sync set {}: {}", update.change, error);
-                update.partition.rejected(update.change);
+                update.partition.inSyncChangeRejected(update.change);
             }
         }
         submit();

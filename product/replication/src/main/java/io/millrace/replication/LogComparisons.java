@@ -6,12 +6,12 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.replication.comparison.FollowerLog;
 import io.millrace.replication.comparison.Verdict;
 import io.millrace.replication.follower.ReplicationEnvironment;
-import io.millrace.replication.partition.LogConfirmation.Step;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.repair.RepairEvents;
 import io.millrace.storage.PartitionLog;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -56,7 +56,7 @@ final class LogComparisons {
     private void checkAll(int checks) {
         List<Partition> partitions;
         synchronized (this) {
-            comparing.removeIf(partition -> !partition.confirmation().isComparing());
+            comparing.removeIf(partition -> !partition.isComparing());
             if (closed || comparing.isEmpty()) {
                 return;
             }
@@ -65,30 +65,32 @@ final class LogComparisons {
         schedule(checks);
         partitions.forEach(this::check);
         Partition first = partitions.getFirst();
-        if (checks % CHECKS_PER_WARNING == 0 && !first.confirmation().awaited().isEmpty()) {
+        if (checks % CHECKS_PER_WARNING == 0 && !first.awaitedBrokers().isEmpty()) {
             LOG.warn(
                     "Partitions that reject requests until this leader has compared its log with other replicas: {}. {} waits for the"
                             + " brokers {}. Start them, or run 'millrace doctor'",
                     partitions.size(),
                     first.id().topicPartition(),
-                    first.confirmation().awaited());
+                    first.awaitedBrokers());
         }
     }
 
     void check(Partition partition) {
-        Step step = partition
-                .confirmation()
-                .next(environment.metadata().image(), environment.nanoTime().getAsLong(), timeoutNanos);
-        if (step == null) {
-            return;
-        }
-        switch (step.verdict()) {
+        partition.checkComparison(
+                environment.metadata().image(), environment.nanoTime().getAsLong(), timeoutNanos);
+    }
+
+    /** See {@link io.millrace.replication.partition.PartitionServices#applyVerdict}. */
+    void apply(Partition partition, Verdict verdict, PartitionImage image) {
+        PartitionLog log = Objects.requireNonNull(partition.logIfOpen());
+        int leaderEpoch = image.leaderEpoch();
+        switch (verdict) {
             case Verdict.Wait _ -> {}
-            case Verdict.HandOver(FollowerLog successor) -> handOver(partition, step, successor);
+            case Verdict.HandOver(FollowerLog successor) -> handOver(partition, image, log, successor);
             case Verdict.SkipLostEnd _ ->
-                end(partition, step, partition.truncate(step.partition().leaderEpoch(), PartitionLog::skipLostEnd));
+                end(partition, leaderEpoch, verdict, partition.truncate(leaderEpoch, PartitionLog::skipLostEnd));
             case Verdict.Lead(long deletedOffset) ->
-                end(partition, step, prepare(partition, step.log(), deletedOffset));
+                end(partition, leaderEpoch, verdict, prepare(partition, log, deletedOffset));
         }
     }
 
@@ -96,11 +98,11 @@ final class LogComparisons {
         CompletableFuture<?> complete =
                 log.lostEndOffset() < 0 ? CompletableFuture.completedFuture(null) : log.forgetLostEnd();
         return deletedOffset > log.logStartOffset()
-                ? complete.thenCompose(_ -> partition.advanceLogStart(log, deletedOffset))
+                ? complete.thenCompose(_ -> partition.advanceLogStart(deletedOffset))
                 : complete;
     }
 
-    private void end(Partition partition, Step step, CompletableFuture<?> change) {
+    private void end(Partition partition, int leaderEpoch, Verdict verdict, CompletableFuture<?> change) {
         var _ = change.whenComplete((_, failure) -> {
             if (failure != null && !closed) {
                 LOG.warn(
@@ -108,20 +110,16 @@ final class LogComparisons {
                         partition.id().topicPartition(),
                         failure.toString());
             }
-            partition.endComparisonStep(step, failure == null);
+            partition.verdictApplied(leaderEpoch, verdict, failure == null);
         });
     }
 
-    private void handOver(Partition partition, Step step, FollowerLog successor) {
+    private void handOver(Partition partition, PartitionImage image, PartitionLog log, FollowerLog successor) {
         TopicIdPartition id = partition.id();
-        PartitionImage image = step.partition();
         events.stepsDown(
-                id,
-                step.log().end().offset(),
-                successor.brokerId(),
-                successor.log().end());
+                id, log.end().offset(), successor.brokerId(), successor.log().end());
         isrUpdates.send(
-                partition.inSyncReplicas(),
+                partition,
                 new InSyncChange(
                         id.topicId(),
                         id.partition(),

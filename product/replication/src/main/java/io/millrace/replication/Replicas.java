@@ -250,7 +250,7 @@ public final class Replicas implements MetadataLog.ImageListener {
                 id, logs, new LeaderAndEpoch(brokerId, image), settings.ofPartition(latest, topic.id(), index));
         boolean isNew = image.leaderEpoch() == 0 && image.inSync().contains(brokerId);
         if (!isNew && image.replicas().size() > 1 && latest.featureLevel() >= FeatureLevel.DISK_FAULTS) {
-            partition.confirmation().require();
+            partition.foundOnDisk();
         }
         partition.endInterruptedTransactions(image, latest.deleted().deletionsOf(topic.id()), () -> {});
         return partition;

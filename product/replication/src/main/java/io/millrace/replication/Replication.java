@@ -8,9 +8,11 @@ import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.replication.comparison.FollowerLog;
+import io.millrace.replication.comparison.Verdict;
 import io.millrace.replication.follower.FullFollowers;
 import io.millrace.replication.follower.ReplicaFetchers;
 import io.millrace.replication.follower.ReplicaId;
@@ -19,6 +21,7 @@ import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.partition.FollowerFetch;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionServices;
 import io.millrace.replication.repair.DamageRepairs;
 import io.millrace.replication.throttle.ReplicationThrottle;
 import io.millrace.replication.tiered.LogRestarts;
@@ -28,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -63,6 +67,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private final DamageRepairs repairs;
     private final LogRestarts restarts;
     private final LogComparisons comparisons;
+    private final PartitionServices services = new Services();
     private final ReplicationThrottle throttle = new ReplicationThrottle();
     /** Partitions that this broker leads and that have followers. */
     private final Map<ReplicaId, Partition> ledPartitions = new ConcurrentHashMap<>();
@@ -158,12 +163,12 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     /** @param partition null if this broker does not host it */
     private void update(ReplicaId id, @Nullable Partition partition) {
         if (partition != null) {
-            partition.restartWith(restarts);
-            partition.hasObjectStore(remote.isPresent());
-            partition.confirmation().onComparison(() -> comparisons.start(partition));
+            partition.attach(services);
         }
         boolean leads = partition != null && partition.leader() == replicas.brokerId();
-        if (partition != null && leads && partition.inSyncReplicas().hasFollowers()) {
+        if (partition != null
+                && leads
+                && partition.leaderAndEpoch().image().replicas().size() > 1) {
             ledPartitions.put(id, partition);
         } else {
             ledPartitions.remove(id);
@@ -186,7 +191,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         if (image.featureLevel() < FeatureLevel.DISK_FAULTS) {
             return true;
         }
-        boolean mayFetch = partition.confirmation().report(leaderEpoch, follower, image);
+        boolean mayFetch = partition.followerReported(leaderEpoch, follower, image);
         comparisons.check(partition);
         return mayFetch;
     }
@@ -201,30 +206,20 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         long nowNanos = environment.nanoTime().getAsLong();
         BrokerRegistration broker = image.brokers().get(brokerId);
         boolean mayJoin = broker != null && broker.active() && broker.epoch() == brokerEpoch;
-        Errors error = partition
-                .inSyncReplicas()
-                .fetched(new FollowerFetch(brokerId, brokerEpoch, position, mayJoin), nowNanos);
-        if (error == Errors.NONE && !partition.inSyncReplicas().isComplete()) {
-            updateInSyncSet(partition, nowNanos);
+        Errors error = partition.fetched(new FollowerFetch(brokerId, brokerEpoch, position, mayJoin), nowNanos);
+        PartitionImage current = partition.leaderAndEpoch().image();
+        // Otherwise only elapsed time can change the in-sync set.
+        boolean mayGrow = current.inSync().size() < current.replicas().size()
+                || current.recovery().recovering();
+        if (error == Errors.NONE && mayGrow) {
+            checkInSync(partition, nowNanos);
         }
-        partition.completeDeletions();
         return error;
     }
 
-    private void updateInSyncSet(Partition partition, long nowNanos) {
-        InSyncChange change = partition
-                .inSyncReplicas()
-                .proposeChange(
-                        nowNanos,
-                        id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos),
-                        image.brokers());
-        if (change != null) {
-            LOG.info(
-                    "{}: requesting the in-sync set {}",
-                    partition.id(),
-                    change.inSync().stream().map(InSyncReplica::brokerId).toList());
-            isrUpdates.send(partition.inSyncReplicas(), change);
-        }
+    private void checkInSync(Partition partition, long nowNanos) {
+        partition.checkInSync(
+                nowNanos, id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos), image.brokers());
     }
 
     private void scheduleCheck() {
@@ -241,7 +236,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         long nowNanos = environment.nanoTime().getAsLong();
         for (Partition partition : ledPartitions.values()) {
             partition.expireAppends(nowNanos);
-            updateInSyncSet(partition, nowNanos);
+            checkInSync(partition, nowNanos);
         }
         scheduleCheck();
     }
@@ -292,7 +287,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         if (!config.rackAware() || rack.isEmpty() || isInRack(rack, replicas.brokerId())) {
             return THIS_REPLICA;
         }
-        return partition.inSyncReplicas().followersWith(fetchOffset).stream()
+        return partition.followersWith(fetchOffset).stream()
                 .filter(follower -> isInRack(rack, follower))
                 .findFirst()
                 .orElse(THIS_REPLICA);
@@ -321,5 +316,41 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         repairs.close();
         restarts.close();
         comparisons.close();
+    }
+
+    private final class Services implements PartitionServices {
+        @Override
+        public void proposeInSync(Partition partition, InSyncChange change) {
+            LOG.info(
+                    "{}: requesting the in-sync set {}",
+                    partition.id(),
+                    change.inSync().stream().map(InSyncReplica::brokerId).toList());
+            isrUpdates.send(partition, change);
+        }
+
+        @Override
+        public void startComparison(Partition partition) {
+            comparisons.start(partition);
+        }
+
+        @Override
+        public void applyVerdict(Partition partition, Verdict verdict, PartitionImage state) {
+            comparisons.apply(partition, verdict, state);
+        }
+
+        @Override
+        public CompletableFuture<Void> restartBehindRemote(Partition partition, int leaderEpoch) {
+            return restarts.restart(partition, leaderEpoch);
+        }
+
+        @Override
+        public void catchUpWithRemote(Partition partition) {
+            restarts.catchUp(partition);
+        }
+
+        @Override
+        public boolean hasObjectStore() {
+            return remote.isPresent();
+        }
     }
 }

@@ -75,7 +75,7 @@ public final class UploadedReplica extends PartitionWatch implements LeaderLog {
     public CompletableFuture<?> deleteBefore(PartitionLog log, long offset) {
         return partition == null || partition.check(leaderEpoch) != Errors.NONE
                 ? CompletableFuture.failedFuture(Errors.NOT_LEADER_OR_FOLLOWER.exception())
-                : partition.advanceLogStart(log, offset);
+                : partition.advanceLogStart(offset);
     }
 
     @Override

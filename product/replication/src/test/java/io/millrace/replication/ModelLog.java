@@ -100,7 +100,7 @@ public final class ModelLog extends TestPartitionLog {
         }
         AppendOutcome rejection = rejection(append);
         if (rejection != null) {
-            append.completion().accept(rejection);
+            append.onOutcome(rejection);
             return;
         }
         ByteBuffer appended = append.batches();
@@ -113,7 +113,7 @@ public final class ModelLog extends TestPartitionLog {
         }
         LogPosition end = end();
         notifyListener(target -> target.appended(end));
-        append.completion().accept(new AppendOutcome.Appended(end.offset() - 1, -1, end));
+        append.onOutcome(new AppendOutcome.Appended(end.offset() - 1, -1, end));
         afterFlush(() -> flushed(Math.min(end.offset(), endOffset())));
     }
 

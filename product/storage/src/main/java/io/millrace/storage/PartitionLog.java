@@ -12,10 +12,8 @@ import org.apache.kafka.common.TopicIdPartition;
  * The log of one partition. Safe for any thread. Appends run one after the other, on the calling thread or on the appender thread
  * of the log's directory.
  */
-public interface PartitionLog {
+public interface PartitionLog extends LogView {
     TopicIdPartition partition();
-
-    LogConfig config();
 
     /** Changes the configuration for later operations. Existing segments stay as they are. */
     void reconfigure(LogConfig config);
@@ -31,21 +29,6 @@ public interface PartitionLog {
      * queued before. So records of an earlier leader never follow those of a later one.
      */
     void fence(int leaderEpoch);
-
-    /** Returns the first offset that is not deleted. Only deletion raises it, or the end of the log's {@link Tiering}. */
-    long logStartOffset();
-
-    /** Returns the first offset that can be read here. The records from the log start to it are only in the object store. */
-    long localStartOffset();
-
-    /**
-     * Returns the offset up to which records were deleted. It is below the log start if the remote range starts later, or has
-     * none of the evicted records.
-     */
-    long deletedOffset();
-
-    /** Returns the position of the next record. */
-    LogPosition end();
 
     /** Whether the records from this offset on were written so recently that reading them does not wait for a disk. */
     boolean isRecent(long offset);
@@ -72,18 +55,8 @@ public interface PartitionLog {
      */
     LogSlice read(long offset, int maxBytes, LogPosition limit, boolean atLeastOneBatch);
 
-    /** Returns the known damage behind the local start, in the order of its offsets. */
-    List<LogDamage> damage();
-
     /** Whether the last stable offset stays before damage until the repair, because the transactions behind it are unknown. */
     boolean hasUnknownTransactions();
-
-    /**
-     * Returns the end offset that the log had before the disk lost its last flushed records, or -1. It is set when the log is opened,
-     * and survives restarts, truncations and moves. It ends when {@link #durableEnd} reaches it. Meanwhile the caller must not let the
-     * log assign offsets.
-     */
-    long lostEndOffset();
 
     /** Ends {@link #lostEndOffset} durably, because the leader's log does not have these offsets either. */
     CompletableFuture<Void> forgetLostEnd();
@@ -108,18 +81,6 @@ public interface PartitionLog {
 
     /** Finds the first local record with the largest timestamp below {@code limitOffset}. May read from disk. */
     Optional<TimestampedOffset> maxTimestamp(long limitOffset);
-
-    /** Returns the leader epoch of the last record. Empty if the log never had one. */
-    Optional<Integer> latestEpoch();
-
-    /** Returns the leader epoch of the record at an offset. */
-    Optional<Integer> epochAt(long offset);
-
-    /**
-     * Returns where a leader epoch ended, as OffsetForLeaderEpoch defines it (KIP-279): the largest known epoch up to the
-     * requested one, and the start offset of the next epoch or the log's end.
-     */
-    Optional<EpochEnd> endOf(int leaderEpoch, int currentLeaderEpoch);
 
     /** Moves the log start offset durably (DeleteRecords). Fails with OffsetOutOfRangeException behind the log's end. */
     CompletableFuture<Long> advanceStart(long offset);
@@ -182,9 +143,6 @@ public interface PartitionLog {
 
     /** Sets the high watermark. Transactions with a marker below it are decided. */
     void committed(long offset);
-
-    /** Returns the last high watermark that was set. After a restart it may be older, but never behind the log's end. */
-    long committed();
 
     /** Returns the first offset of the oldest undecided transaction. Records behind it are not compacted. */
     OptionalLong firstUnstableOffset();

@@ -93,7 +93,7 @@ final class AppendLoad {
             for (long i = 0; i < appends; i++) {
                 permits.acquire();
                 ByteBuffer batch = buffers.get((int) (i % buffers.size())).duplicate();
-                logs.get((int) (i % logs.size())).append(new LogAppend(batch, 0, Origin.CLIENT, outcome -> {
+                logs.get((int) (i % logs.size())).append(LogAppend.of(batch, 0, Origin.CLIENT, outcome -> {
                     if (!(outcome instanceof AppendOutcome.Appended)) {
                         throw new IllegalStateException(outcome.toString());
                     }

@@ -62,7 +62,7 @@ final class RestartLoad {
         for (int i = 0; i < partitions; i++) {
             PartitionLog log = store.open(partition(i), config).join();
             log.listen(new DurableLogs(durable));
-            log.append(new LogAppend(Batches.batch(1, "v"), 0, Origin.CLIENT, outcome -> {}));
+            log.append(LogAppend.of(Batches.batch(1, "v"), 0, Origin.CLIENT, outcome -> {}));
         }
         durable.await();
     }

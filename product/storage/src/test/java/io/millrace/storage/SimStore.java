@@ -102,7 +102,7 @@ public final class SimStore {
     /** Appends batches, with a confirmed verification if they start a transaction. */
     public AppendOutcome append(PartitionLog log, ByteBuffer batches, LogAppend.Origin origin) {
         List<AppendOutcome> outcomes = new ArrayList<>();
-        log.append(new LogAppend(batches, 0, origin, TestStore.verified(log, batches), outcomes::add));
+        log.append(LogAppend.of(batches, 0, origin, TestStore.verified(log, batches), outcomes::add));
         runWorkers();
         return outcomes.getFirst();
     }

@@ -71,7 +71,7 @@ public final class TestStore implements AutoCloseable {
     /** Appends batches, with a confirmed verification if they start a transaction. */
     public static AppendOutcome append(PartitionLog log, ByteBuffer batches, int leaderEpoch, Origin origin) {
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-        log.append(new LogAppend(batches, leaderEpoch, origin, verified(log, batches), outcome::complete));
+        log.append(LogAppend.of(batches, leaderEpoch, origin, verified(log, batches), outcome::complete));
         return outcome.join();
     }
 

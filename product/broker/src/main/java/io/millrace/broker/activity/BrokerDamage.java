@@ -43,12 +43,9 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
     }
 
     private Stream<DamageRow> lostEnd(Partition partition) {
-        return partition.confirmation().awaitedOffsets().stream()
+        return partition.awaitedOffsets().stream()
                 .map(lost -> DamageRow.ofLostEnd(
-                        replicas.brokerId(),
-                        partition.id().topicPartition(),
-                        lost,
-                        partition.confirmation().awaited()));
+                        replicas.brokerId(), partition.id().topicPartition(), lost, partition.awaitedBrokers()));
     }
 
     private Stream<DamageRow> rows(TopicIdPartition log, List<LogDamage> ranges) {

@@ -137,7 +137,7 @@ public final class InternalTopicLog implements ShardLog, AutoCloseable {
         }
 
         @Override
-        protected TransactionVerificationState transactionTerms() {
+        public TransactionVerificationState transaction() {
             return terms;
         }
 

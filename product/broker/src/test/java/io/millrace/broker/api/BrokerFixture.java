@@ -146,7 +146,7 @@ public final class BrokerFixture implements AutoCloseable {
         cluster.create(topic, List.of(List.of(2, 0, 1)), Map.of());
         PartitionLog log = partition(topic, 0).log().join();
         var appended = new CompletableFuture<Boolean>();
-        log.append(new LogAppend(batch("a"), 0, LogAppend.Origin.CLIENT, _ -> appended.complete(true)));
+        log.append(LogAppend.of(batch("a"), 0, LogAppend.Origin.CLIENT, _ -> appended.complete(true)));
         appended.orTimeout(1, TimeUnit.MINUTES).join();
         partition(topic, 0).durable(log.end()); // the log reports that on its own thread
         cluster.changeState(2, BrokerState.FENCED);

@@ -114,7 +114,7 @@ class DeletedTopicLogsTest {
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
         ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, null, new byte[1]))
                 .buffer();
-        log(topic).append(new LogAppend(batch, 0, LogAppend.Origin.CLIENT, outcome::complete));
+        log(topic).append(LogAppend.of(batch, 0, LogAppend.Origin.CLIENT, outcome::complete));
         outcome.join();
     }
 

@@ -123,7 +123,7 @@ class TailUploadTest {
         var _ = log.truncate(1);
         logs.runWorkers();
         log.fence(5);
-        log.append(new LogAppend(
+        log.append(LogAppend.of(
                 Batches.batch(1, "b"), 5, LogAppend.Origin.CLIENT, TransactionVerificationState.NONE, _ -> {}));
         logs.runWorkers();
 

@@ -2,7 +2,7 @@ package io.millrace.replication.comparison;
 
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogSnapshot.EpochStart;
-import io.millrace.storage.PartitionLog;
+import io.millrace.storage.LogView;
 import io.millrace.storage.PartitionLog.EpochEnd;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -22,7 +22,7 @@ public record LogSummary(
     static final int EPOCHS_MAX = 16;
 
     /** @param promisedEnd an offset that other replicas have shown to be committed */
-    public static LogSummary of(PartitionLog log, long promisedEnd) {
+    public static LogSummary of(LogView log, long promisedEnd) {
         long end = log.end().offset();
         Deque<EpochStart> epochs = new ArrayDeque<>();
         int epoch = log.latestEpoch().orElse(-1);

@@ -5,7 +5,6 @@ import io.millrace.replication.comparison.LogSummary;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.RemoteHistory;
-import io.millrace.replication.partition.RemoteRestarts;
 import io.millrace.replication.throttle.CopyBacklog;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.PartitionLog;
@@ -146,10 +145,10 @@ final class FollowerPartition {
             long end = log.end().offset();
             long durable = log.durableEnd().offset();
             int lastEpoch = log.latestEpoch().orElse(-1);
-            LogSummary summary = accepted ? null : partition.confirmation().summary(log);
+            LogSummary summary = accepted ? null : partition.logSummary();
             if (end == log.end().offset()) { // otherwise the values may not belong together
                 fetchOffset = end;
-                long logStart = partition.durableLogStart(log);
+                long logStart = partition.durableLogStart();
                 reportedLogStart = logStart;
                 return new FetchPosition(new FollowerPosition(leaderEpoch, logStart, end, durable), lastEpoch, summary);
             }
@@ -211,16 +210,14 @@ final class FollowerPartition {
         }
         PartitionLog log = log();
         if (fetchOffset == log.logStartOffset()) {
-            partition.confirmation().markContinuous(log);
+            partition.copyStarted();
         } else if (isOutdated(log, batches, response.highWatermark())) {
             fetchFromStart(log);
             return;
         }
         failures.setPlain(0);
         if (response.lastStableOffset() >= 0) { // unknown while the high watermark may be behind an earlier leader's
-            partition
-                    .confirmation()
-                    .leaderHasCommitted(leaderEpoch, response.logStartOffset(), response.highWatermark());
+            partition.leaderHasCommitted(leaderEpoch, response.logStartOffset(), response.highWatermark());
         }
         if (fetcher.waitsForSpace(this, batches)) {
             batches = EMPTY;
@@ -245,7 +242,7 @@ final class FollowerPartition {
 
     private boolean isOutdated(PartitionLog log, ByteBuffer batches, long highWatermark) {
         return log.config().cleanup().compacts()
-                && !partition.confirmation().isContinuous(log)
+                && !partition.isLogContinuous()
                 && OutdatedLog.skipsCommitted(batches, fetchOffset, highWatermark)
                 && OutdatedLog.hasOldEnd(log, nowMs.getAsLong());
     }
@@ -355,7 +352,7 @@ final class FollowerPartition {
                 && leaderLogStart > pendingLogStart
                 && leaderLogStart <= log.end().offset()) {
             pendingLogStart = leaderLogStart;
-            var _ = partition.advanceLogStart(log, leaderLogStart).whenComplete((_, failure) -> {
+            var _ = partition.advanceLogStart(leaderLogStart).whenComplete((_, failure) -> {
                 if (failure == null) {
                     fetcher.fetch(this);
                 } else {
@@ -397,9 +394,8 @@ final class FollowerPartition {
 
     private void skipRemote(PartitionData response) {
         fetcher.pause(this);
-        RemoteRestarts restarts = Objects.requireNonNull(partition.restarts(), "replication must know the partition");
         var _ = keepCommitted(response, RemoteHistory.range(log()).endOffset())
-                .thenCompose(_ -> restarts.restart(partition, leaderEpoch))
+                .thenCompose(_ -> partition.services().restartBehindRemote(partition, leaderEpoch))
                 .whenComplete((_, failure) -> {
                     if (failure == null) {
                         fetcher.fetch(this);

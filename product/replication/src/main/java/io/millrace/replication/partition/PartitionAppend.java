@@ -1,20 +1,18 @@
 package io.millrace.replication.partition;
 
 import io.millrace.storage.AppendOutcome;
-import io.millrace.storage.LogAppend.Origin;
-import io.millrace.storage.TransactionVerificationState;
+import io.millrace.storage.LogAppend;
 import java.nio.ByteBuffer;
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One append to one partition, until it is acknowledged. The caller extends this class with what it does on completion,
- * so that an append costs one object. {@link #completed} is called exactly once, on any thread.
+ * One append to one partition, until it is acknowledged. The caller extends this class with what it does on completion, and the log
+ * gets the same object. {@link #completed} is called exactly once, on any thread.
  */
-public abstract class PartitionAppend implements Consumer<AppendOutcome> {
+public abstract class PartitionAppend implements LogAppend {
     /** Completes as soon as the records are written. */
     public static final short ACKS_NONE = 0;
     /** Completes when the records are durable at the leader. */
@@ -27,7 +25,7 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
     /** Null once they are written: a converted batch must not stay on the heap until it is acknowledged. */
     private @Nullable ByteBuffer batches;
 
-    private @Nullable DelayedRequests requests;
+    private @Nullable Consumer<PartitionAppend> onWritten;
     private int leaderEpoch;
     private long baseOffset = -1;
     private long appendTimeMs = -1;
@@ -61,16 +59,6 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
      */
     protected abstract void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs);
 
-    /** Terms under which the transaction coordinator has admitted the batches; NONE outside of transactions. */
-    protected TransactionVerificationState transactionTerms() {
-        return TransactionVerificationState.NONE;
-    }
-
-    /** Starts the write after the log has queued the append. It may wait for further appends of the same thread. */
-    protected Executor writes() {
-        return Runnable::run;
-    }
-
     /**
      * Whether the append has timed out. Appends without a timeout never do.
      *
@@ -85,11 +73,13 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
         return true;
     }
 
-    final ByteBuffer batches() {
+    @Override
+    public final ByteBuffer batches() {
         return Objects.requireNonNull(batches, "the batches have been written");
     }
 
-    final Origin origin() {
+    @Override
+    public final Origin origin() {
         return origin;
     }
 
@@ -101,20 +91,25 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
         return endOffset;
     }
 
-    final int leaderEpoch() {
+    @Override
+    public final int leaderEpoch() {
         return leaderEpoch;
     }
 
-    /** To be called before the log gets the append. */
-    final void started(DelayedRequests waitingRequests, int currentLeaderEpoch) {
-        requests = waitingRequests;
+    /**
+     * To be called before the log gets the append.
+     *
+     * @param written gets this append when its records are in the log, unless it has acks=0
+     */
+    final void started(Consumer<PartitionAppend> written, int currentLeaderEpoch) {
+        onWritten = written;
         leaderEpoch = currentLeaderEpoch;
     }
 
     /** Fails an append that the log has not got. */
-    final void reject(Errors error) {
+    final void reject(Errors error, @Nullable String message) {
         bufferFree();
-        completed(error, null, -1, -1);
+        completed(error, message, -1, -1);
     }
 
     final void acknowledge() {
@@ -128,7 +123,7 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
 
     /** Takes the log's result, on the thread that wrote the batches. */
     @Override
-    public final void accept(AppendOutcome outcome) {
+    public final void onOutcome(AppendOutcome outcome) {
         batches = null;
         bufferFree();
         switch (outcome) {
@@ -146,11 +141,10 @@ public abstract class PartitionAppend implements Consumer<AppendOutcome> {
         baseOffset = base;
         appendTimeMs = timeMs;
         endOffset = end;
-        DelayedRequests waiting = requests;
-        if (acks == ACKS_NONE || waiting == null) {
+        if (acks == ACKS_NONE) {
             acknowledge();
         } else {
-            waiting.awaitAcknowledgement(this);
+            Objects.requireNonNull(onWritten).accept(this);
         }
     }
 }

@@ -4,7 +4,7 @@ import io.millrace.storage.LogPosition;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reports the changes of one partition to a reader that waits for them. It is also the reader's link in {@link PartitionWatches}. Safe
+ * Reports the changes of one partition to a reader that waits for them. It is also the reader's link in {@link Watches}. Safe
  * for any thread: the partition's lock guards its fields.
  */
 public abstract class PartitionWatch {
@@ -12,17 +12,14 @@ public abstract class PartitionWatch {
     public static final int ENOUGH_BYTES = Integer.MAX_VALUE;
 
     private FetchIsolation isolation = FetchIsolation.HIGH_WATERMARK;
-    private LogPosition readLimit = HighWatermarkTracker.START;
+    private LogPosition readLimit = HighWatermark.START;
     private int remainingBytes;
 
-    @Nullable
-    PartitionWatch previous;
-
-    @Nullable
-    PartitionWatch next;
+    private @Nullable PartitionWatch previous;
+    private @Nullable PartitionWatch next;
 
     /** Null while nothing is watched, so that a watch that nobody stops does not keep a deleted partition on the heap. */
-    volatile @Nullable DelayedRequests watched;
+    volatile @Nullable PartitionShell watched;
 
     /**
      * Takes a change. Called under the partition's lock, so it must not take another one.
@@ -39,16 +36,16 @@ public abstract class PartitionWatch {
      * @return the present end of what the reader may read. All later changes are reported
      */
     public final LogPosition start(Partition partition, FetchIsolation readIsolation, int maxBytes) {
-        if (!partition.requests().equals(watched)) {
+        if (!partition.shell().equals(watched)) {
             stop();
         }
-        return partition.requests().add(this, readIsolation, maxBytes);
+        return partition.shell().watch(this, readIsolation, maxBytes);
     }
 
     public final void stop() {
-        DelayedRequests requests = watched;
-        if (requests != null) {
-            requests.remove(this);
+        PartitionShell shell = watched;
+        if (shell != null) {
+            shell.unwatch(this);
         }
     }
 
@@ -58,12 +55,8 @@ public abstract class PartitionWatch {
         remainingBytes = Math.max(0, maxBytes);
     }
 
-    final FetchIsolation isolation() {
-        return isolation;
-    }
-
     /** Counts the bytes up to a new end of what the reader may read. Returns whether to go on watching. */
-    final boolean advanced(LogPosition limit) {
+    private boolean advanced(LogPosition limit) {
         int added = Math.min(remainingBytes, bytesUpTo(limit));
         readLimit = limit;
         remainingBytes -= added;
@@ -77,5 +70,84 @@ public abstract class PartitionWatch {
         // Positions in two segments, or an unknown one, do not give a size: assume enough, and let the fetch read.
         boolean comparable = limit.segmentBaseOffset() == readLimit.segmentBaseOffset() && readLimit.position() >= 0;
         return comparable ? Math.max(0, limit.position() - readLimit.position()) : remainingBytes;
+    }
+
+    /** The watches of one partition. An intrusive list, so that growth of the partition allocates nothing. Guarded by the partition's lock. */
+    static final class Watches {
+        private @Nullable PartitionWatch first;
+
+        boolean isEmpty() {
+            return first == null;
+        }
+
+        void add(PartitionWatch watch, PartitionShell owner) {
+            if (watch.watched != null) {
+                return;
+            }
+            watch.next = first;
+            if (first != null) {
+                first.previous = watch;
+            }
+            first = watch;
+            watch.watched = owner;
+        }
+
+        void remove(PartitionWatch watch) {
+            if (watch.watched == null) {
+                return;
+            }
+            if (watch.previous == null) {
+                first = watch.next;
+            } else {
+                watch.previous.next = watch.next;
+            }
+            if (watch.next != null) {
+                watch.next.previous = watch.previous;
+            }
+            watch.previous = null;
+            watch.next = null;
+            watch.watched = null;
+        }
+
+        /** Reports a new log end to the followers. */
+        void appended(LogPosition end) {
+            for (PartitionWatch watch = first; watch != null; ) {
+                watch = keepIf(watch, watch.isolation != FetchIsolation.LOG_END || watch.advanced(end));
+            }
+        }
+
+        /** Reports a new high watermark, and the last stable offset below it. */
+        void committed(LogPosition highWatermark, LogPosition lastStable) {
+            for (PartitionWatch watch = first; watch != null; ) {
+                boolean goesOn = switch (watch.isolation) {
+                    case LOG_END -> watch.changed(0);
+                    case HIGH_WATERMARK -> watch.advanced(highWatermark);
+                    case TXN_COMMITTED -> watch.advanced(lastStable);
+                };
+                watch = keepIf(watch, goesOn);
+            }
+        }
+
+        /** Reports any other change to all watches. */
+        void changed(boolean endsWaits) {
+            for (PartitionWatch watch = first; watch != null; ) {
+                watch = keepIf(watch, watch.changed(endsWaits ? ENOUGH_BYTES : 0));
+            }
+        }
+
+        void clear() {
+            while (first != null) {
+                remove(first);
+            }
+        }
+
+        /** Returns the next watch. */
+        private @Nullable PartitionWatch keepIf(PartitionWatch watch, boolean goesOn) {
+            PartitionWatch next = watch.next;
+            if (!goesOn) {
+                remove(watch);
+            }
+            return next;
+        }
     }
 }

@@ -1,18 +1,18 @@
 package io.millrace.replication.partition;
 
-import io.millrace.storage.PartitionLog;
+import io.millrace.storage.LogView;
 import io.millrace.storage.Tiering.RemoteRange;
 
 /** Compares a log with the committed remote range of its partition, which is a part of every leader's log. */
 public final class RemoteHistory {
     private RemoteHistory() {}
 
-    public static RemoteRange range(PartitionLog log) {
+    public static RemoteRange range(LogView log) {
         return log.config().tiering().remote();
     }
 
     /** Whether a log has no record or leader epoch of its own, and the remote range reaches its end. */
-    public static boolean canReplace(PartitionLog log) {
+    public static boolean canReplace(LogView log) {
         RemoteRange remote = range(log);
         long end = log.end().offset();
         return !remote.isEmpty()
@@ -28,8 +28,11 @@ public final class RemoteHistory {
      * @param isUnclean whether the leader was elected uncleanly. Any other leader has all committed records, so its records
      *     behind the range are never given up because of a leader epoch, which no checksum covers
      */
-    static boolean isMissingFrom(PartitionLog log, boolean isUnclean) {
+    static boolean isMissingFrom(LogView log, boolean isUnclean) {
         RemoteRange remote = range(log);
+        if (remote.endOffset() <= 0) {
+            return false;
+        }
         long end = log.end().offset();
         if (end < remote.endOffset() || canReplace(log)) {
             return true;

@@ -1,15 +1,21 @@
 /**
- * One partition on this broker, as leader and as follower. {@link io.millrace.replication.partition.Partition} is the
- * entry point.
+ * One partition on this broker, as leader and as follower.
  *
  * <pre>
- * PendingAppends        appends that wait until the log is open or truncated
- * PartitionRole         leader, follower or none; RoleChanges changes it
- * HighWatermarkTracker  durable end offset and high watermark
- * InSyncReplicas        followers' fetches and the in-sync set, as leader
- * DelayedRequests       produce and fetch requests that wait for an offset
- * PartitionWatch        reports changes to a fetch or a fetch session
+ * Partition                the entry point for requests, fetchers and the cluster image
+ * PartitionShell           owns the lock, and executes the effects: on the log, responses, PartitionWatch, PartitionServices
+ *    | PartitionEvent
+ *    v                ^ PartitionEffect
+ * PartitionStateMachine    decides, without locks, threads, clocks or I/O
+ *    Role                  follower, leader, the steps between them, stopped
+ *    Followers             their positions, and the next in-sync set
+ *    HighWatermark         the durable and the committed end
+ *    LogConfirmation       whether the log is known to be complete
+ *    WaitingAppends        before the log, and before their acknowledgement
  * </pre>
+ *
+ * <p>The transcripts in {@code src/test/resources/transcripts} show the protocol step by step. The shell publishes the high
+ * watermark and a {@code PartitionStatus} after each event, for readers that take no lock.
  */
 @NullMarked
 package io.millrace.replication.partition;

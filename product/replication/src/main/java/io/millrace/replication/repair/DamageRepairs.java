@@ -7,7 +7,6 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.follower.CopyRequest;
 import io.millrace.replication.follower.ReplicationEnvironment;
-import io.millrace.replication.partition.LogConfirmation;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.tiered.RemoteCopies;
 import io.millrace.storage.LogCopy;
@@ -158,16 +157,15 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
      */
     public CompletableFuture<List<LogRepairs.Offsets>> giveUp(
             Partition partition, LogRepairs.Offsets offsets, boolean force) {
-        LogConfirmation confirmation = partition.confirmation();
-        if (confirmation.awaitedOffsets().isEmpty()) {
+        if (partition.awaitedOffsets().isEmpty()) {
             return inTurn(() -> repairOf(partition, false).giveUp(offsets, force));
         }
         if (!force) {
             throw new PolicyViolationException("Nothing of " + partition.id().topicPartition()
-                    + " was given up: the brokers " + confirmation.awaited()
+                    + " was given up: the brokers " + partition.awaitedBrokers()
                     + " may have the offsets. Start them. --force gives up the offsets nevertheless.");
         }
-        return confirmation.force().thenCompose(_ -> giveUp(partition, offsets, true));
+        return partition.forceComparison().thenCompose(_ -> giveUp(partition, offsets, true));
     }
 
     /** Answers the request of another broker. */

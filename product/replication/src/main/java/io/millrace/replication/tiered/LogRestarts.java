@@ -3,7 +3,6 @@ package io.millrace.replication.tiered;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.RemoteHistory;
-import io.millrace.replication.partition.RemoteRestarts;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSnapshot;
 import io.millrace.storage.PartitionLog;
@@ -28,7 +27,7 @@ import org.slf4j.event.Level;
  * Restarts logs at the end of their remote records, with the leader epochs and producers from there (KIP-1023). Has no thread,
  * and no timer unless a leader waits for the store.
  */
-public final class LogRestarts implements RemoteRestarts {
+public final class LogRestarts {
     private static final Logger LOG = LoggerFactory.getLogger(LogRestarts.class);
     private static final long PAUSE_MS_MIN = 100;
     private static final long PAUSE_MS_MAX = 5_000;
@@ -50,7 +49,7 @@ public final class LogRestarts implements RemoteRestarts {
         this.nextWarningNanos = new AtomicLong(nanoTime.getAsLong());
     }
 
-    @Override
+    /** Makes one attempt for a follower. */
     public CompletableFuture<Void> restart(Partition partition, int leaderEpoch) {
         return partition
                 .logAfterTruncation()
@@ -117,7 +116,7 @@ public final class LogRestarts implements RemoteRestarts {
                         cause.getMessage());
     }
 
-    @Override
+    /** Makes attempts for a leader, as long as {@link Partition#isBehindRemote} holds. */
     public void catchUp(Partition partition) {
         if (catchingUp.add(partition)) {
             schedule(partition, 0);

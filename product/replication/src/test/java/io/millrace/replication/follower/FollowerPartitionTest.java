@@ -184,7 +184,7 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     })
     void followerThatStartsInSyncComparesAtItsElectionUnlessItHasCaughtUp(
             String state, long start, long committed, long stable, boolean compares) {
-        partition.confirmation().require();
+        partition.foundOnDisk();
         respond(records(0, 3)
                 .setLogStartOffset(start)
                 .setHighWatermark(committed)
@@ -192,18 +192,18 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
 
         elect();
 
-        assertThat(partition.confirmation().isComparing()).as(state).isEqualTo(compares);
+        assertThat(partition.isComparing()).as(state).isEqualTo(compares);
     }
 
     @Test
     void followerOutsideTheInSyncReplicasComparesAtItsElection() {
-        partition.confirmation().require();
+        partition.foundOnDisk();
         partition.update(new PartitionImage(List.of(1, 2), List.of(1), 1, 5, 1), TopicSettings.DEFAULTS);
         respond(records(0, 3).setHighWatermark(3).setLastStableOffset(3));
 
         elect();
 
-        assertThat(partition.confirmation().isComparing()).isTrue();
+        assertThat(partition.isComparing()).isTrue();
     }
 
     private void elect() {
@@ -226,7 +226,7 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
                 1 << 20,
                 TimestampType.CREATE_TIME,
                 Tiering.OFF));
-        log.append(new LogAppend(
+        log.append(LogAppend.of(
                 ((MemoryRecords) records(0, 3).records()).buffer(), 5, LogAppend.Origin.REPLICATION, _ -> {}));
         time.run(10);
         nowMs = age.toMillis();

@@ -44,7 +44,7 @@ class ReplicaFetcherTest {
         Partition partition = partition();
         ByteBuffer batch = TestBatches.batch(3, 1);
         RecordBatchFormat.assign(batch, 0, 0, 4);
-        log.append(new LogAppend(batch, 4, LogAppend.Origin.REPLICATION, _ -> {}));
+        log.append(LogAppend.of(batch, 4, LogAppend.Origin.REPLICATION, _ -> {}));
         assertThat(partition.log()).isCompleted();
 
         fetcher().follow(partition, 5);

@@ -30,7 +30,7 @@ class ElectionDuringTruncationTest {
     void ignoresFollowersUntilTruncationHasEnded() {
         ByteBuffer batch = TestBatches.batch(3, 1);
         RecordBatchFormat.assign(batch, 0, 0, 4);
-        log.append(new LogAppend(batch, 4, LogAppend.Origin.REPLICATION, _ -> {}));
+        log.append(LogAppend.of(batch, 4, LogAppend.Origin.REPLICATION, _ -> {}));
         time.run(100);
         Partition partition =
                 new Partition(ID, new SingleLogStore(log), new LeaderAndEpoch(2, image(1, 5)), TopicSettings.DEFAULTS);
@@ -39,12 +39,12 @@ class ElectionDuringTruncationTest {
         var truncation = partition.truncate(5, open -> open.truncate(0));
         partition.update(image(2, 6), TopicSettings.DEFAULTS);
 
-        assertThat(partition.inSyncReplicas().fetched(FETCH_FROM_OLD_END, 0)).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
+        assertThat(partition.fetched(FETCH_FROM_OLD_END, 0)).isEqualTo(Errors.UNKNOWN_LEADER_EPOCH);
         assertThat(partition.highWatermark().offset()).isZero();
         time.run(100);
         assertThat(truncation).isCompleted();
         assertThat(log.end().offset()).isZero();
-        assertThat(partition.inSyncReplicas().fetched(FETCH_FROM_OLD_END, 0)).isEqualTo(Errors.NONE);
+        assertThat(partition.fetched(FETCH_FROM_OLD_END, 0)).isEqualTo(Errors.NONE);
     }
 
     private static PartitionImage image(int leader, int epoch) {

@@ -42,21 +42,17 @@ final class FakeLog extends TestPartitionLog {
         LogAppend append = Objects.requireNonNull(queued.poll());
         long base = end.offset();
         end = new LogPosition(base + 1, 0, end.position() + RECORD_BYTES);
-        append.completion().accept(new AppendOutcome.Appended(base, -1, end));
+        append.onOutcome(new AppendOutcome.Appended(base, -1, end));
         listener().appended(end);
     }
 
     /** Completes the oldest queued append as a retry of the record at this offset. */
     void duplicate(long baseOffset) {
-        Objects.requireNonNull(queued.poll())
-                .completion()
-                .accept(new AppendOutcome.Duplicate(baseOffset, -1, baseOffset + 1));
+        Objects.requireNonNull(queued.poll()).onOutcome(new AppendOutcome.Duplicate(baseOffset, -1, baseOffset + 1));
     }
 
     void reject(Errors error) {
-        Objects.requireNonNull(queued.poll())
-                .completion()
-                .accept(new AppendOutcome.Refused(error, "rejected by the test"));
+        Objects.requireNonNull(queued.poll()).onOutcome(new AppendOutcome.Refused(error, "rejected by the test"));
     }
 
     /** Makes all written records durable. */

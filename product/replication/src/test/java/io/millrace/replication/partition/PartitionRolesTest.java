@@ -57,7 +57,7 @@ class PartitionRolesTest {
     @Test
     void failsWaitingAppendsWhenLogIsTruncated() {
         TestAppend append = appendDurably();
-        partition.truncated(new LogPosition(0, 0, 0));
+        log().listener().truncated(new LogPosition(0, 0, 0));
 
         assertThat(append.error).isEqualTo(Errors.NOT_LEADER_OR_FOLLOWER);
     }
@@ -104,11 +104,9 @@ class PartitionRolesTest {
         fetched(5, 1, 1);
         CompletableFuture<Long> deletion = new CompletableFuture<>();
         partition.deleteBefore(1, deletion);
-        partition.completeDeletions();
         assertThat(deletion).isNotDone();
 
-        partition.inSyncReplicas().fetched(new FollowerFetch(2, 1, new FollowerPosition(5, 1, 1, 1), true), 0);
-        partition.completeDeletions();
+        partition.fetched(new FollowerFetch(2, 1, new FollowerPosition(5, 1, 1, 1), true), 0);
 
         assertThat(deletion).isCompletedWithValue(1L);
     }
@@ -133,7 +131,7 @@ class PartitionRolesTest {
 
     private Errors fetched(int leaderEpoch, long offset, long durable) {
         FollowerPosition position = new FollowerPosition(leaderEpoch, 0, offset, durable);
-        return partition.inSyncReplicas().fetched(new FollowerFetch(2, 1, position, true), 0);
+        return partition.fetched(new FollowerFetch(2, 1, position, true), 0);
     }
 
     private FakeLog log() {

@@ -89,7 +89,7 @@ public final class AppendTask extends LogTask {
     /** Reports the outcome. An exception in the callback must not stop the writer. */
     void complete(AppendOutcome outcome) {
         try {
-            append.completion().accept(outcome);
+            append.onOutcome(outcome);
         } catch (RuntimeException e) {
             LOG.error(
                     "The callback of an append to {} has failed", log().state().partition(), e);

@@ -143,7 +143,7 @@ final class FutureLog {
         open.reconfigure(configFor(batches.remaining()));
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
         unflushedBytes += batches.remaining();
-        open.submit(new LogAppend(batches, -1, LogAppend.Origin.REPLICATION, outcome::complete));
+        open.submit(LogAppend.of(batches, -1, LogAppend.Origin.REPLICATION, outcome::complete));
         if (unflushedBytes >= FLUSH_INTERVAL_BYTES) {
             unflushedBytes = 0;
             open.requestFlush();

@@ -45,7 +45,7 @@ class AppendTimeTest {
     }
 
     private void append(long timestampMs) {
-        log.append(new LogAppend(
+        log.append(LogAppend.of(
                 Batches.batch(timestampMs, "x"),
                 0,
                 LogAppend.Origin.CLIENT,

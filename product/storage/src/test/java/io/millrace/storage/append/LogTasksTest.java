@@ -56,7 +56,7 @@ class LogTasksTest {
     }
 
     private static LogAppend append(ByteBuffer batches, Outcomes outcomes) {
-        return new LogAppend(batches, 0, Origin.CLIENT, outcomes::add);
+        return LogAppend.of(batches, 0, Origin.CLIENT, outcomes::add);
     }
 
     @Test
@@ -64,7 +64,7 @@ class LogTasksTest {
         try (TestStore store = new TestStore(data)) {
             PartitionLog log = store.log(TestConfigs.memory());
             CompletableFuture<Thread> writer = new CompletableFuture<>();
-            log.append(new LogAppend(
+            log.append(LogAppend.of(
                     Batches.batch(1, "a"), 0, Origin.CLIENT, outcome -> writer.complete(Thread.currentThread())));
             assertThat(writer).isCompletedWithValue(Thread.currentThread());
         }
@@ -79,7 +79,7 @@ class LogTasksTest {
         List<AppendOutcome> outcomes = new ArrayList<>();
 
         for (String value : List.of("a", "b", "c")) {
-            log.append(new LogAppend(
+            log.append(LogAppend.of(
                     Batches.batch(1, value),
                     0,
                     Origin.CLIENT,
@@ -133,7 +133,7 @@ class LogTasksTest {
         try (TestStore store = new TestStore(data)) {
             PartitionLog log = store.log(TestConfigs.memory());
             Outcomes outcomes = new Outcomes(2);
-            log.append(new LogAppend(Batches.batch(1, "first"), 0, Origin.CLIENT, outcome -> {
+            log.append(LogAppend.of(Batches.batch(1, "first"), 0, Origin.CLIENT, outcome -> {
                 outcomes.add(outcome);
                 log.append(append(Batches.batch(1, "second"), outcomes));
             }));
@@ -160,7 +160,7 @@ class LogTasksTest {
 
     /** Each append is queued when the one before it is written, so it needs a round of its own. */
     private static void appendOneAfterTheOther(PartitionLog log, int count, Outcomes outcomes, Queue<Thread> writers) {
-        log.append(new LogAppend(Batches.batch(1, "v"), 0, Origin.CLIENT, outcome -> {
+        log.append(LogAppend.of(Batches.batch(1, "v"), 0, Origin.CLIENT, outcome -> {
             writers.add(Thread.currentThread());
             outcomes.add(outcome);
             if (count > 1) {

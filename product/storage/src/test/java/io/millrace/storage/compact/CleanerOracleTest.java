@@ -156,7 +156,7 @@ class CleanerOracleTest {
                     .next()
                     .isControlBatch();
             kafka.append(batch, marker);
-            ours.append(new LogAppend(
+            ours.append(LogAppend.of(
                     copy,
                     0,
                     marker ? Origin.COORDINATOR : Origin.CLIENT,

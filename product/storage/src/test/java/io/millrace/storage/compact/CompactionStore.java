@@ -136,7 +136,7 @@ public final class CompactionStore {
     void append(PartitionLog log, ByteBuffer batch) {
         Origin origin = RecordBatchFormat.isControl(batch, 0) ? Origin.COORDINATOR : Origin.CLIENT;
         List<AppendOutcome> outcome = new ArrayList<>();
-        log.append(new LogAppend(batch, 0, origin, TestStore.verified(log, batch), outcome::add));
+        log.append(LogAppend.of(batch, 0, origin, TestStore.verified(log, batch), outcome::add));
         runWorkers();
         assertThat(outcome).hasOnlyElementsOfType(AppendOutcome.Appended.class);
         log.committed(log.durableEnd().offset());

@@ -364,7 +364,7 @@ class CompactionTest {
     /** Appends to all logs before any is flushed. */
     private static void putIntoJournal(CompactionStore store, List<PartitionLog> logs, int round) {
         for (PartitionLog log : logs) {
-            log.append(new LogAppend(
+            log.append(LogAppend.of(
                     Batches.keyed(store.nowMs, "key", "value " + round), 0, LogAppend.Origin.CLIENT, outcome -> {}));
         }
         store.runWorkers();

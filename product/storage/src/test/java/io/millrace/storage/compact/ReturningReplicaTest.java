@@ -66,7 +66,7 @@ class ReturningReplicaTest {
         store.store.tick();
         int changes = store.disk.changes();
 
-        log.append(new LogAppend(Batches.batch(1, "new"), 0, Origin.CLIENT, _ -> {}));
+        log.append(LogAppend.of(Batches.batch(1, "new"), 0, Origin.CLIENT, _ -> {}));
         assertThat(store.disk.changes()).isEqualTo(changes);
         store.runWorkers();
         assertThat(log.end().offset()).isEqualTo(1);
@@ -116,7 +116,7 @@ class ReturningReplicaTest {
         store.store.tick(); // finds the free space
         for (int i = 0; i < APPENDS; i++) {
             logs.forEach(log ->
-                    log.append(new LogAppend(Batches.keyed(store.nowMs, "key", "new"), 0, Origin.CLIENT, _ -> {})));
+                    log.append(LogAppend.of(Batches.keyed(store.nowMs, "key", "new"), 0, Origin.CLIENT, _ -> {})));
             // The maintenance thread may be late.
             store.workers.drain("log-appender " + CompactionStore.DATA);
             store.workers.drain("log-flusher " + CompactionStore.DATA);

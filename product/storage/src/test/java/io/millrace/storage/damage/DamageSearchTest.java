@@ -89,12 +89,12 @@ class DamageSearchTest {
         for (int i = 0; i < 6; i++) {
             ByteBuffer batch = Batches.sized(i, 513);
             RecordBatchFormat.assign(batch, 0, 16L * i, i / 2);
-            log.append(new LogAppend(batch, i / 2, LogAppend.Origin.REPLICATION, outcome -> {}));
+            log.append(LogAppend.of(batch, i / 2, LogAppend.Origin.REPLICATION, outcome -> {}));
         }
         sim.runWorkers();
         ByteBuffer large = Batches.sized(9, (1 << 20) - 100);
         RecordBatchFormat.assign(large, 0, 100, 2);
-        log.append(new LogAppend(large, 2, LogAppend.Origin.REPLICATION, outcome -> {}));
+        log.append(LogAppend.of(large, 2, LogAppend.Origin.REPLICATION, outcome -> {}));
         sim.runWorkers();
         store.verify();
         assertThat(log.damage()).isEmpty();

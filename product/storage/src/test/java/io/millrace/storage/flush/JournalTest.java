@@ -121,7 +121,7 @@ class JournalTest {
         for (int round = 0; round < rounds; round++) {
             nowMs.addAndGet(roundMs);
             for (PartitionLog log : logs) {
-                log.append(new LogAppend(Batches.batch(1_000, large), 0, Origin.CLIENT, outcome -> {}));
+                log.append(LogAppend.of(Batches.batch(1_000, large), 0, Origin.CLIENT, outcome -> {}));
             }
             workers.drain(random);
         }
@@ -152,7 +152,7 @@ class JournalTest {
         CompletableFuture<LogPosition> truncation = logs.getFirst().truncate(1);
         workers.drain(random);
         assertThat(truncation.join().offset()).isEqualTo(1);
-        logs.getFirst().append(new LogAppend(Batches.batch(1_000, "new"), 0, Origin.CLIENT, outcome -> {}));
+        logs.getFirst().append(LogAppend.of(Batches.batch(1_000, "new"), 0, Origin.CLIENT, outcome -> {}));
         workers.drain(random);
 
         ManualWorkers fresh = new ManualWorkers();
@@ -181,7 +181,7 @@ class JournalTest {
             SimDisk found = disk.afterKill();
             ManualWorkers next = new ManualWorkers();
             logs = logs(DiskLogStore.open(LogStoreConfig.of(DATA), found, next, PreviousLogDirs.NONE), next);
-            logs.getFirst().append(new LogAppend(Batches.batch(1_000, "new"), 0, Origin.CLIENT, outcome -> {}));
+            logs.getFirst().append(LogAppend.of(Batches.batch(1_000, "new"), 0, Origin.CLIENT, outcome -> {}));
             next.drain(random);
 
             ManualWorkers last = new ManualWorkers();
@@ -261,8 +261,7 @@ class JournalTest {
         String value = "v".repeat(1_000);
 
         for (int round = 0; round < 60; round++) {
-            logs.forEach(
-                    log -> log.append(new LogAppend(Batches.batch(1_000, value), 0, Origin.CLIENT, outcome -> {})));
+            logs.forEach(log -> log.append(LogAppend.of(Batches.batch(1_000, value), 0, Origin.CLIENT, outcome -> {})));
             workers.drain(random);
         }
 
@@ -325,7 +324,7 @@ class JournalTest {
         appendToAll(logs, workers);
         String value = "v".repeat(valueBytes);
 
-        logs.forEach(log -> log.append(new LogAppend(Batches.batch(1_000, value), 0, Origin.CLIENT, outcome -> {})));
+        logs.forEach(log -> log.append(LogAppend.of(Batches.batch(1_000, value), 0, Origin.CLIENT, outcome -> {})));
         workers.drain(random);
 
         assertThat(disk.list(DATA.resolve("journal"))).hasSize(journalFiles);
@@ -403,7 +402,7 @@ class JournalTest {
 
     private void appendToAll(List<PartitionLog> logs, ManualWorkers workers) {
         for (PartitionLog log : logs) {
-            log.append(new LogAppend(Batches.batch(1_000, "value"), 0, Origin.CLIENT, outcome -> {}));
+            log.append(LogAppend.of(Batches.batch(1_000, "value"), 0, Origin.CLIENT, outcome -> {}));
         }
         workers.drain(random);
     }

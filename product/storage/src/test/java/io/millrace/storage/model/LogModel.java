@@ -207,7 +207,7 @@ final class LogModel {
         pending.addAll(replicated);
         ByteBuffer bytes = Batches.joined(
                 replicated.stream().map(ModelBatch::replicatedBytes).toArray(ByteBuffer[]::new));
-        log.append(new LogAppend(bytes, -1, Origin.REPLICATION, outcome -> replicated(log, replicated, outcome)));
+        log.append(LogAppend.of(bytes, -1, Origin.REPLICATION, outcome -> replicated(log, replicated, outcome)));
     }
 
     private void replicated(PartitionLog log, List<ModelBatch> replicated, AppendOutcome outcome) {
@@ -236,7 +236,7 @@ final class LogModel {
     private void append(PartitionLog log, ModelBatch batch, Origin origin) {
         pending.add(batch);
         ByteBuffer bytes = batch.bytes();
-        log.append(new LogAppend(
+        log.append(LogAppend.of(
                 bytes,
                 epoch,
                 origin,
@@ -367,7 +367,7 @@ final class LogModel {
             return;
         }
         ModelBatch retried = own.get(own.size() - 1 - random.nextInt(Math.min(5, own.size())));
-        log.append(new LogAppend(retried.bytes(), epoch, Origin.CLIENT, outcome -> {
+        log.append(LogAppend.of(retried.bytes(), epoch, Origin.CLIENT, outcome -> {
             if (!(outcome instanceof AppendOutcome.Refused refused && refused.error() == Errors.KAFKA_STORAGE_ERROR)) {
                 assertThat(outcome)
                         .as("retry of %s in %s", retried, partition)

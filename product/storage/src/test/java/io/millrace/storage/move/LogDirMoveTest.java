@@ -129,7 +129,7 @@ class LogDirMoveTest {
                 }
                 CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
                 values.add("value " + i);
-                log.append(new LogAppend(
+                log.append(LogAppend.of(
                         Batches.batch(System.currentTimeMillis(), values.getLast()),
                         0,
                         Origin.CLIENT,

@@ -30,7 +30,7 @@ class LogTruncationTest {
 
     private static void append(SimStore sim, PartitionLog log, int epoch, String... values) {
         List<AppendOutcome> outcomes = new ArrayList<>();
-        log.append(new LogAppend(Batches.batch(1, values), epoch, Origin.CLIENT, outcomes::add));
+        log.append(LogAppend.of(Batches.batch(1, values), epoch, Origin.CLIENT, outcomes::add));
         sim.runWorkers();
         assertThat(outcomes).hasOnlyElementsOfType(AppendOutcome.Appended.class);
     }

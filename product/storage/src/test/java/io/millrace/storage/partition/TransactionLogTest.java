@@ -41,7 +41,7 @@ class TransactionLogTest {
 
     private static AppendOutcome append(PartitionLog log, ByteBuffer batch, TransactionVerificationState verification) {
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
-        log.append(new LogAppend(batch, 0, Origin.CLIENT, verification, outcome::complete));
+        log.append(LogAppend.of(batch, 0, Origin.CLIENT, verification, outcome::complete));
         return outcome.join();
     }
 

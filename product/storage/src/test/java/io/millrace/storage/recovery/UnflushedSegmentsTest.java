@@ -76,7 +76,7 @@ class UnflushedSegmentsTest {
     private static List<AppendOutcome> append(PartitionLog log, int batches) {
         List<AppendOutcome> outcomes = new ArrayList<>();
         for (int i = 0; i < batches; i++) {
-            log.append(new LogAppend(Batches.sized(i, 150), 0, LogAppend.Origin.CLIENT, outcomes::add));
+            log.append(LogAppend.of(Batches.sized(i, 150), 0, LogAppend.Origin.CLIENT, outcomes::add));
         }
         return outcomes;
     }

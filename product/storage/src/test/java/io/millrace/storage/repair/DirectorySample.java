@@ -87,7 +87,7 @@ final class DirectorySample {
         for (int i = 0; i < 5; i++) {
             for (PartitionLog log : logs) {
                 log.append(
-                        new LogAppend(Batches.keyed(1_000_000, "late" + i, "v"), 5, LogAppend.Origin.CLIENT, _ -> {}));
+                        LogAppend.of(Batches.keyed(1_000_000, "late" + i, "v"), 5, LogAppend.Origin.CLIENT, _ -> {}));
             }
             writer.sim().runWorkers();
         }

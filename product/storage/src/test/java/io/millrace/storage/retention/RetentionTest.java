@@ -51,7 +51,7 @@ class RetentionTest {
     }
 
     private void append(PartitionLog log, long timestampMs) {
-        log.append(new LogAppend(
+        log.append(LogAppend.of(
                 Batches.sized(timestampMs, 200),
                 0,
                 LogAppend.Origin.CLIENT,

@@ -43,7 +43,7 @@ class InterruptedUndoTest {
         sim.runWorkers();
         sim.disk().capacity("a", sim.disk().usedBytes("a") + 3L * batch().remaining() - 1);
         for (int i = 0; i < 3; i++) {
-            log.append(new LogAppend(batch(), 0, LogAppend.Origin.CLIENT, _ -> {}));
+            log.append(LogAppend.of(batch(), 0, LogAppend.Origin.CLIENT, _ -> {}));
         }
         sim.disk().crashAtChange(change);
         try {

@@ -286,7 +286,7 @@ class PreallocationTest {
     /** Returns a list that gets the outcome. */
     private static List<AppendOutcome> appendWithoutWorkers(PartitionLog log) {
         List<AppendOutcome> outcome = new ArrayList<>();
-        log.append(new LogAppend(batch(), 0, LogAppend.Origin.CLIENT, TransactionVerificationState.NONE, outcome::add));
+        log.append(LogAppend.of(batch(), 0, LogAppend.Origin.CLIENT, TransactionVerificationState.NONE, outcome::add));
         return outcome;
     }
 
@@ -391,8 +391,8 @@ class PreallocationTest {
     private boolean isKilledDuringAppend(PartitionLog log, int change, List<AppendOutcome> written) {
         sim.disk().crashAtChange(change);
         try {
-            log.append(new LogAppend(
-                    batch(), 0, LogAppend.Origin.CLIENT, TransactionVerificationState.NONE, written::add));
+            log.append(
+                    LogAppend.of(batch(), 0, LogAppend.Origin.CLIENT, TransactionVerificationState.NONE, written::add));
             sim.runWorkers();
         } catch (SimulatedCrash e) {
             return true;

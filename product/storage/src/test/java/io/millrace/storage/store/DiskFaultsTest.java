@@ -204,7 +204,7 @@ class DiskFaultsTest {
         sim.disk().capacity("a", sim.disk().usedBytes("a") + 2_000);
         List<AppendOutcome> outcomes = new ArrayList<>();
         ByteBuffer large = Batches.idempotent(6, 0, 0, 1, "b".repeat(3_000));
-        log.append(new LogAppend(large.duplicate(), 0, Origin.CLIENT, outcomes::add));
+        log.append(LogAppend.of(large.duplicate(), 0, Origin.CLIENT, outcomes::add));
         sim.store().checkpoint();
         sim.runWorkers();
         assertThat(error(outcomes.getFirst())).isEqualTo(Errors.KAFKA_STORAGE_ERROR);
@@ -260,8 +260,8 @@ class DiskFaultsTest {
         sim.append(log, Batches.sized(1, 200));
         sim.disk().capacity("a", sim.disk().usedBytes("a") + 20);
         List<AppendOutcome> outcomes = new ArrayList<>();
-        log.append(new LogAppend(Batches.sized(2, 200), 0, Origin.CLIENT, outcomes::add));
-        log.append(new LogAppend(Batches.sized(3, 200), 0, Origin.CLIENT, outcomes::add));
+        log.append(LogAppend.of(Batches.sized(2, 200), 0, Origin.CLIENT, outcomes::add));
+        log.append(LogAppend.of(Batches.sized(3, 200), 0, Origin.CLIENT, outcomes::add));
         sim.runWorkers();
         assertThat(outcomes).hasSize(2).allMatch(AppendOutcome.Refused.class::isInstance);
 

@@ -344,7 +344,7 @@ class DiskLogStoreTest {
     }
 
     private static void append(PartitionLog log, List<AppendOutcome> outcomes) {
-        log.append(new LogAppend(Batches.batch(1, "a"), 0, LogAppend.Origin.CLIENT, outcomes::add));
+        log.append(LogAppend.of(Batches.batch(1, "a"), 0, LogAppend.Origin.CLIENT, outcomes::add));
     }
 
     private record Failures(List<Throwable> causes) implements LogListener {
@@ -372,7 +372,7 @@ class DiskLogStoreTest {
             List<AppendOutcome> outcomes = new ArrayList<>();
 
             Thread.currentThread().interrupt();
-            log.append(new LogAppend(Batches.batch(1, "b"), 0, LogAppend.Origin.CLIENT, outcomes::add));
+            log.append(LogAppend.of(Batches.batch(1, "b"), 0, LogAppend.Origin.CLIENT, outcomes::add));
 
             assertThat(Thread.interrupted()).isTrue();
             assertThat(outcomes).hasSize(1).first().isInstanceOf(AppendOutcome.Refused.class);
@@ -418,7 +418,7 @@ class DiskLogStoreTest {
     void survivesExceptionsInCallbacks() {
         try (TestStore store = new TestStore(data)) {
             PartitionLog log = store.log();
-            log.append(new LogAppend(Batches.batch(1, "a"), 0, LogAppend.Origin.CLIENT, outcome -> {
+            log.append(LogAppend.of(Batches.batch(1, "a"), 0, LogAppend.Origin.CLIENT, outcome -> {
                 throw new IllegalStateException("simulated");
             }));
 
@@ -440,7 +440,7 @@ class DiskLogStoreTest {
         disk.usableBytes(1_000);
         store.tick();
         append(log, outcomes);
-        log.append(new LogAppend(Batches.batch(1, "a"), 0, LogAppend.Origin.COORDINATOR, outcomes::add));
+        log.append(LogAppend.of(Batches.batch(1, "a"), 0, LogAppend.Origin.COORDINATOR, outcomes::add));
         workers.drain(random);
         disk.usableBytes(1L << 40);
         store.tick();

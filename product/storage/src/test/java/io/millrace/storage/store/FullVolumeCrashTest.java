@@ -36,8 +36,8 @@ class FullVolumeCrashTest {
             ByteBuffer fits = Batches.batch(2, "b");
             sim.disk().capacity("a", sim.disk().usedBytes("a") + fits.remaining() + 10);
             List<AppendOutcome> outcomes = new ArrayList<>();
-            log.append(new LogAppend(fits, 0, Origin.CLIENT, outcomes::add));
-            log.append(new LogAppend(Batches.batch(3, "c"), 0, Origin.CLIENT, outcomes::add));
+            log.append(LogAppend.of(fits, 0, Origin.CLIENT, outcomes::add));
+            log.append(LogAppend.of(Batches.batch(3, "c"), 0, Origin.CLIENT, outcomes::add));
             sim.runWorkers();
             assertThat(outcomes).hasSize(2).allMatch(AppendOutcome.Refused.class::isInstance);
 
@@ -107,7 +107,7 @@ class FullVolumeCrashTest {
         sim.disk().crashAtChange(crashAt);
         try {
             sim.log(partition, LogConfig.DEFAULTS)
-                    .append(new LogAppend(Batches.batch(1, "new"), 0, Origin.CLIENT, outcomes::add));
+                    .append(LogAppend.of(Batches.batch(1, "new"), 0, Origin.CLIENT, outcomes::add));
             sim.runWorkers();
         } catch (SimulatedCrash e) {
             return !outcomes.isEmpty();

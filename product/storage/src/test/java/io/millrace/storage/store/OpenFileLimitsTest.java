@@ -125,7 +125,7 @@ class OpenFileLimitsTest {
     private static void appendInMemory(DiskLogStore store, int partition) {
         store.open(new TopicIdPartition(TestStore.EVENTS.topicId(), partition, "events"), TestConfigs.memory())
                 .join()
-                .append(new LogAppend(Batches.batch(1, "a"), 0, LogAppend.Origin.CLIENT, _ -> {}));
+                .append(LogAppend.of(Batches.batch(1, "a"), 0, LogAppend.Origin.CLIENT, _ -> {}));
     }
 
     private static PartitionLog manyLogs(TestStore store, int partition) {

@@ -169,7 +169,7 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
         replication.sent(partition, follower.brokerId(), records.sizeInBytes());
         PartitionData data = dataWithoutRecords(partition, log, requested).setRecords(records);
         // An unknown last stable offset tells the follower that more may be committed.
-        return partition.inSyncReplicas().coversEarlierLeaders(data.highWatermark())
+        return partition.coversEarlierLeaders(data.highWatermark())
                 ? data
                 : data.setLastStableOffset(FetchResponse.INVALID_LAST_STABLE_OFFSET);
     }

@@ -320,12 +320,12 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         }
 
         @Override
-        protected TransactionVerificationState transactionTerms() {
+        public TransactionVerificationState transaction() {
             return terms;
         }
 
         @Override
-        protected Executor writes() {
+        public Executor writes() {
             return context.writes();
         }
 

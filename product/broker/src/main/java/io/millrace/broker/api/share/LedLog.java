@@ -52,7 +52,7 @@ record LedLog(Partition partition, PartitionLog log, TieredReads reads) {
     /** The high watermark. Fails while a new leader does not know it, because committed records would count as missing. */
     long committedEnd() {
         long end = partition.highWatermark().offset();
-        if (!partition.inSyncReplicas().coversEarlierLeaders(end)) {
+        if (!partition.coversEarlierLeaders(end)) {
             throw Errors.OFFSET_NOT_AVAILABLE.exception(
                     "The new leader of " + partition.id().topicPartition()
                             + " is waiting for its followers. Try again, or see 'millrace doctor'.");

@@ -70,7 +70,7 @@ class TransactionReadsTest {
         CompletableFuture<Errors> appended = new CompletableFuture<>();
         partition.append(new PartitionAppend(batch, Origin.CLIENT, PartitionAppend.ACKS_ALL) {
             @Override
-            protected TransactionVerificationState transactionTerms() {
+            public TransactionVerificationState transaction() {
                 return verification == null
                         ? TransactionVerificationState.NONE
                         : TransactionVerificationState.verified(verification);

@@ -90,7 +90,7 @@ class TieredReplicasTest {
         CompletableFuture<Result> result = new CompletableFuture<>();
         partition.append(new PartitionAppend(batch, LogAppend.Origin.CLIENT, PartitionAppend.ACKS_ALL) {
             @Override
-            protected TransactionVerificationState transactionTerms() {
+            public TransactionVerificationState transaction() {
                 return terms;
             }
 

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 /** Broker 1 leads, 2 and 3 follow. */
-class LeaderStateTest {
+class FollowersTest {
     private static final int EPOCH = 5;
     private static final long LAG_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final Map<Integer, BrokerRegistration> BROKERS =
@@ -24,7 +24,7 @@ class LeaderStateTest {
     private int partitionEpoch;
     private long nowNanos;
     private long highWatermark;
-    private LeaderState state = leader(1, 2, 3);
+    private Followers state = leader(1, 2, 3);
 
     @Test
     void highWatermarkIsLowestDurableOffsetOfInSyncReplicas() {
@@ -91,7 +91,7 @@ class LeaderStateTest {
 
     @Test
     void doesNotProposeFollowerThatLacksRecordsOfEarlierLeader() {
-        state = new LeaderState(new LeaderAndEpoch(1, image(1, 2)));
+        state = new Followers(new LeaderAndEpoch(1, image(1, 2)));
         state.startsAt(10, 0);
         fetch(2, 5, 5);
         fetch(3, 5, 5);
@@ -116,7 +116,7 @@ class LeaderStateTest {
 
     @Test
     void followerOfAnIdlePartitionIsNotBehindWhenRecordsComeAgain() {
-        var follower = new FollowerProgress(2);
+        var follower = new Followers.Progress(2);
         follower.fetched(new FollowerFetch(2, 20, new FollowerPosition(EPOCH, 0, 10, 10), true), 10, 10, 0);
         long later = 2 * LAG_MAX_NANOS;
         assertThat(follower.isLagging(10, later, LAG_MAX_NANOS)).isFalse();
@@ -181,7 +181,7 @@ class LeaderStateTest {
         Recovery recovering = new Recovery(List.of(), List.of(), true);
         PartitionImage image =
                 new PartitionImage(List.of(1, 2), List.of(1), 1, EPOCH, 0, recovering, Reassignment.NONE, List.of());
-        state = new LeaderState(new LeaderAndEpoch(1, image));
+        state = new Followers(new LeaderAndEpoch(1, image));
         state.startsAt(0, 0);
 
         assertThat(propose(10)).containsExactly(1);
@@ -201,8 +201,7 @@ class LeaderStateTest {
     /** Otherwise the leader would wait forever for followers to have records that it has lost itself. */
     @Test
     void epochStartOffsetIsLoweredByTruncation() {
-        LeaderState state =
-                new LeaderState(new LeaderAndEpoch(2, new PartitionImage(List.of(1, 2), List.of(2), 2, 5, 0)));
+        Followers state = new Followers(new LeaderAndEpoch(2, new PartitionImage(List.of(1, 2), List.of(2), 2, 5, 0)));
         state.startsAt(36, 0);
         state.truncatedTo(27);
         state.startsAt(40, 0);
@@ -210,8 +209,8 @@ class LeaderStateTest {
         assertThat(state.epochStartOffset()).isEqualTo(27);
     }
 
-    private LeaderState leader(Integer... inSync) {
-        LeaderState leader = new LeaderState(new LeaderAndEpoch(1, image(inSync)));
+    private Followers leader(Integer... inSync) {
+        Followers leader = new Followers(new LeaderAndEpoch(1, image(inSync)));
         leader.startsAt(0, 0);
         return leader;
     }

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,14 +12,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The leader's view of a partition during one leader epoch: the positions of its followers, from which it computes the
- * high watermark and the next in-sync set. Uses no clock and no log. Guarded by the partition's lock.
+ * high watermark and the next in-sync set. Pure.
  *
  * <p>A record is committed when every in-sync replica has it durably, and also every replica that was proposed for the
  * in-sync set: the controller may have added it before this broker learns of it. With fewer than min.insync.replicas in
  * sync the high watermark does not advance (KIP-966), so the replicas that left last still have every committed record,
  * and may lead.
  */
-final class LeaderState {
+final class Followers {
     /** How long the high watermark waits for a follower that is about to join the in-sync set. */
     private static final long JOIN_NANOS = 500_000_000;
 
@@ -27,18 +28,22 @@ final class LeaderState {
 
     private final int brokerId;
     private PartitionImage image;
-    private List<FollowerProgress> followers = List.of();
+    private List<Progress> followers = List.of();
     private long epochStartOffset = UNKNOWN;
     private long logStartOffset;
     /** Partition epoch for which another in-sync set was proposed and neither accepted nor rejected yet. */
     private int proposalEpoch = NO_PROPOSAL;
 
-    private boolean inSyncSetComplete;
-
-    LeaderState(LeaderAndEpoch leaderAndEpoch) {
+    Followers(LeaderAndEpoch leaderAndEpoch) {
         this.brokerId = leaderAndEpoch.brokerId();
         this.image = leaderAndEpoch.image();
         apply(image);
+    }
+
+    /** Whether acks=all is possible. A partition with fewer replicas than min.insync.replicas needs all of them. */
+    static boolean hasEnoughInSync(PartitionImage image, int minInSyncReplicas) {
+        int required = MinInSyncDefault.resolve(minInSyncReplicas, image);
+        return image.inSync().size() >= Math.min(required, image.replicas().size());
     }
 
     int leaderEpoch() {
@@ -86,22 +91,20 @@ final class LeaderState {
 
     private void apply(PartitionImage next) {
         image = next;
-        List<FollowerProgress> assigned = new ArrayList<>();
+        List<Progress> assigned = new ArrayList<>();
         for (int replica : next.replicas()) {
             if (replica != brokerId) {
-                FollowerProgress existing = follower(replica);
-                FollowerProgress follower = existing == null ? new FollowerProgress(replica) : existing;
+                Progress existing = follower(replica);
+                Progress follower = existing == null ? new Progress(replica) : existing;
                 follower.inSync(next.inSync().contains(replica));
                 assigned.add(follower);
             }
         }
         followers = List.copyOf(assigned);
-        inSyncSetComplete = next.inSync().size() == next.replicas().size()
-                && !next.recovery().recovering();
     }
 
-    private @Nullable FollowerProgress follower(int replica) {
-        for (FollowerProgress follower : followers) {
+    private @Nullable Progress follower(int replica) {
+        for (Progress follower : followers) {
             if (follower.brokerId() == replica) {
                 return follower;
             }
@@ -120,7 +123,7 @@ final class LeaderState {
      *     since
      */
     boolean fetched(FollowerFetch fetch, long logEndOffset, long highWatermark, long nowNanos) {
-        FollowerProgress follower = follower(fetch.brokerId());
+        Progress follower = follower(fetch.brokerId());
         if (follower == null
                 || fetch.position().leaderEpoch() != leaderEpoch()
                 || fetch.brokerEpoch() < follower.brokerEpoch()) {
@@ -137,12 +140,12 @@ final class LeaderState {
      * @param durableOffset end of the durable records in the leader's own log
      */
     long highWatermark(long current, long durableOffset, int minInSyncReplicas) {
-        if (!LeaderAndEpoch.hasEnoughInSync(image, minInSyncReplicas)) {
+        if (!hasEnoughInSync(image, minInSyncReplicas)) {
             return current;
         }
         long lowest = durableOffset;
         for (int i = 0; i < followers.size(); i++) {
-            FollowerProgress follower = followers.get(i);
+            Progress follower = followers.get(i);
             if (follower.limitsHighWatermark()) {
                 lowest = Math.min(lowest, follower.durableOffset());
             }
@@ -156,12 +159,12 @@ final class LeaderState {
      * @param ownLogStartOffset the leader's
      */
     long lowWatermark(long ownLogStartOffset, int minInSyncReplicas) {
-        if (!LeaderAndEpoch.hasEnoughInSync(image, minInSyncReplicas)) {
+        if (!hasEnoughInSync(image, minInSyncReplicas)) {
             return -1;
         }
         return followers.stream()
-                .filter(FollowerProgress::limitsHighWatermark)
-                .mapToLong(FollowerProgress::logStartOffset)
+                .filter(Progress::limitsHighWatermark)
+                .mapToLong(Progress::logStartOffset)
                 .reduce(ownLogStartOffset, Math::min);
     }
 
@@ -173,16 +176,8 @@ final class LeaderState {
         return followers.stream()
                 .filter(follower ->
                         follower.inSync() && follower.logStartOffset() <= offset && follower.durableOffset() >= offset)
-                .map(FollowerProgress::brokerId)
+                .map(Progress::brokerId)
                 .toList();
-    }
-
-    /**
-     * Whether all replicas are in sync, and no recovery is under way. Only elapsed time can change the in-sync set
-     * then.
-     */
-    boolean isInSyncSetComplete() {
-        return inSyncSetComplete;
     }
 
     /**
@@ -207,7 +202,7 @@ final class LeaderState {
         boolean differs = image.recovery().recovering();
         List<InSyncReplica> next = new ArrayList<>();
         for (int replica : image.replicas()) {
-            FollowerProgress follower = follower(replica);
+            Progress follower = follower(replica);
             if (follower == null) {
                 BrokerRegistration self = brokers.get(replica);
                 next.add(new InSyncReplica(replica, self == null ? -1 : self.epoch()));
@@ -226,7 +221,7 @@ final class LeaderState {
         return differs ? next : null;
     }
 
-    private static boolean isActive(FollowerProgress follower, Map<Integer, BrokerRegistration> brokers) {
+    private static boolean isActive(Progress follower, Map<Integer, BrokerRegistration> brokers) {
         BrokerRegistration broker = brokers.get(follower.brokerId());
         return broker != null && broker.active() && broker.epoch() == follower.brokerEpoch();
     }
@@ -239,7 +234,7 @@ final class LeaderState {
     void proposed(List<InSyncReplica> inSync) {
         proposalEpoch = image.partitionEpoch();
         for (InSyncReplica replica : inSync) {
-            FollowerProgress follower = follower(replica.brokerId());
+            Progress follower = follower(replica.brokerId());
             if (follower != null && !follower.inSync()) {
                 follower.joining(true);
             }
@@ -251,6 +246,127 @@ final class LeaderState {
         if (proposalEpoch == partitionEpoch) {
             proposalEpoch = NO_PROPOSAL;
             followers.forEach(follower -> follower.joining(false));
+        }
+    }
+
+    /**
+     * Position of one follower, as its leader knows it from the fetches of one leader epoch.
+     *
+     * <p>The lag in time is measured with marks: the log end offset at some moment. When all records before the mark are
+     * durable at the follower, it had caught up with the log of that moment, and the next mark is set. So a follower under
+     * constant load, which never has every record, counts as a few milliseconds behind.
+     */
+    static final class Progress {
+        private static final long NOT_FETCHED = -1;
+        private static final long NO_MARK = Long.MAX_VALUE;
+
+        private final int brokerId;
+        private boolean inSync;
+        private boolean joining;
+        private boolean expectedToJoin;
+        private long brokerEpoch = NOT_FETCHED;
+        private long durableOffset = NOT_FETCHED;
+        private long logStartOffset = NOT_FETCHED;
+        private long previousHighWatermark = Long.MAX_VALUE;
+        private boolean timed;
+        private long fetchedNanos;
+        private long caughtUpNanos;
+        private long markOffset = NO_MARK;
+        private long markNanos;
+
+        Progress(int brokerId) {
+            this.brokerId = brokerId;
+        }
+
+        int brokerId() {
+            return brokerId;
+        }
+
+        /** Broker epoch of the last fetch; -1 before the first. */
+        long brokerEpoch() {
+            return brokerEpoch;
+        }
+
+        long durableOffset() {
+            return durableOffset;
+        }
+
+        /** -1 before the first fetch. */
+        long logStartOffset() {
+            return logStartOffset;
+        }
+
+        /** Whether the cluster image has it in the in-sync set. */
+        boolean inSync() {
+            return inSync;
+        }
+
+        void inSync(boolean next) {
+            inSync = next;
+            joining = false;
+            expectedToJoin = expectedToJoin && !next;
+        }
+
+        /** Set while this replica is proposed for the in-sync set: the controller may have added it already. */
+        void joining(boolean proposed) {
+            joining = proposed;
+        }
+
+        /** Whether only records that this follower has durably can be committed. */
+        boolean limitsHighWatermark() {
+            return inSync || joining || expectedToJoin;
+        }
+
+        void fetched(FollowerFetch fetch, long logEndOffset, long highWatermark, long nowNanos) {
+            startTiming(nowNanos);
+            brokerEpoch = fetch.brokerEpoch();
+            durableOffset = fetch.position().acknowledged();
+            logStartOffset = fetch.position().logStartOffset();
+            fetchedNanos = nowNanos;
+            if (durableOffset >= logEndOffset) {
+                caughtUpNanos = nowNanos;
+            } else if (durableOffset >= markOffset) {
+                // The mark of an idle partition is old, because fetches skip it.
+                caughtUpNanos = markNanos - caughtUpNanos > 0 ? markNanos : caughtUpNanos;
+            }
+            if (durableOffset >= markOffset || markOffset == NO_MARK) {
+                markOffset = logEndOffset;
+                markNanos = nowNanos;
+            }
+            // Under constant load a follower reaches the high watermark only if that waits for it for a moment.
+            expectedToJoin = !inSync
+                    && fetch.mayJoin()
+                    && durableOffset < highWatermark
+                    && durableOffset >= previousHighWatermark;
+            previousHighWatermark = highWatermark;
+        }
+
+        /** The lag of a follower that has never fetched counts from the first time it is checked. */
+        private void startTiming(long nowNanos) {
+            if (!timed) {
+                timed = true;
+                caughtUpNanos = nowNanos;
+                fetchedNanos = nowNanos;
+            }
+        }
+
+        /** Whether it has lacked records of the log for longer than this. */
+        boolean isLagging(long logEndOffset, long nowNanos, long maxNanos) {
+            startTiming(nowNanos);
+            if (durableOffset >= logEndOffset) {
+                caughtUpNanos = nowNanos; // it has every record, however old its last fetch is
+            }
+            return nowNanos - caughtUpNanos > maxNanos;
+        }
+
+        /** Whether it has fetched within this time, and has all records before the offset. */
+        boolean isCaughtUpTo(long offset, long nowNanos, long maxNanos) {
+            return durableOffset >= offset && nowNanos - fetchedNanos <= maxNanos;
+        }
+
+        /** The high watermark stops waiting for a follower that has not fetched within this time. */
+        void expireExpectedJoin(long nowNanos, long maxNanos) {
+            expectedToJoin = expectedToJoin && nowNanos - fetchedNanos <= maxNanos;
         }
     }
 }

@@ -1,0 +1,46 @@
+package io.millrace.replication.partition;
+
+import org.apache.kafka.common.protocol.Errors;
+
+/**
+ * The state of a partition that requests are checked against. Any thread may use it, because it reads only the type of the role.
+ *
+ * @param logConfirmed see {@link LogConfirmation}
+ * @param epochStartOffset as leader: the log end offset at the start of the leader epoch. An earlier leader may have committed
+ *     records up to it
+ */
+record PartitionStatus(
+        LeaderAndEpoch leaderAndEpoch,
+        Role role,
+        boolean logOpen,
+        boolean logConfirmed,
+        boolean appendsPaused,
+        long epochStartOffset) {
+
+    /** NONE, or the error of all requests. */
+    Errors stopped() {
+        return role instanceof Role.Stopped(Errors error) ? error : Errors.NONE;
+    }
+
+    /** Whether this broker is elected, but rejects requests because its log may lack records. */
+    boolean isIncomplete() {
+        return role instanceof Role.Comparing || role instanceof Role.BehindRemote;
+    }
+
+    /** See {@link Partition#check}. */
+    Errors checkLeader(int currentLeaderEpoch) {
+        if (role instanceof Role.Stopped(Errors error)) {
+            return error;
+        }
+        Errors error = leaderAndEpoch.checkEpoch(currentLeaderEpoch);
+        boolean serves = role instanceof Role.Leader || role instanceof Role.Opening;
+        return error != Errors.NONE || serves ? error : Errors.NOT_LEADER_OR_FOLLOWER;
+    }
+
+    /** A follower whose log may be short serves no consumers. Its end would make them reset their offsets. */
+    Errors checkReplica(int currentLeaderEpoch) {
+        return role instanceof Role.Follower && (logConfirmed || leaderAndEpoch.isInSync())
+                ? leaderAndEpoch.checkEpoch(currentLeaderEpoch)
+                : checkLeader(currentLeaderEpoch);
+    }
+}

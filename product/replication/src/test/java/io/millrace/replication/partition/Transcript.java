@@ -1,0 +1,429 @@
+package io.millrace.replication.partition;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.MetadataCommand.InSyncChange;
+import io.millrace.metadata.MetadataCommand.InSyncReplica;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.replication.comparison.FollowerLog;
+import io.millrace.replication.comparison.LogSummary;
+import io.millrace.replication.comparison.Verdict;
+import io.millrace.replication.partition.PartitionEffect.Acknowledge;
+import io.millrace.replication.partition.PartitionEffect.AnnounceChange;
+import io.millrace.replication.partition.PartitionEffect.AnnounceLogEnd;
+import io.millrace.replication.partition.PartitionEffect.ApplyVerdict;
+import io.millrace.replication.partition.PartitionEffect.CatchUpWithRemote;
+import io.millrace.replication.partition.PartitionEffect.Commit;
+import io.millrace.replication.partition.PartitionEffect.CompleteDeletion;
+import io.millrace.replication.partition.PartitionEffect.ConfirmQueueWritten;
+import io.millrace.replication.partition.PartitionEffect.Fail;
+import io.millrace.replication.partition.PartitionEffect.FailDeletion;
+import io.millrace.replication.partition.PartitionEffect.Fence;
+import io.millrace.replication.partition.PartitionEffect.ForgetLostEnd;
+import io.millrace.replication.partition.PartitionEffect.OpenLog;
+import io.millrace.replication.partition.PartitionEffect.ProposeInSync;
+import io.millrace.replication.partition.PartitionEffect.Refuse;
+import io.millrace.replication.partition.PartitionEffect.Reject;
+import io.millrace.replication.partition.PartitionEffect.StartComparison;
+import io.millrace.replication.partition.PartitionEffect.WarnOfLostRecords;
+import io.millrace.replication.partition.PartitionEffect.Write;
+import io.millrace.replication.partition.PartitionEvent.AppendRequested;
+import io.millrace.replication.partition.PartitionEvent.AppendWritten;
+import io.millrace.replication.partition.PartitionEvent.ComparisonChecked;
+import io.millrace.replication.partition.PartitionEvent.ComparisonForced;
+import io.millrace.replication.partition.PartitionEvent.FollowerFetched;
+import io.millrace.replication.partition.PartitionEvent.FollowerReported;
+import io.millrace.replication.partition.PartitionEvent.FoundOnDisk;
+import io.millrace.replication.partition.PartitionEvent.ImageChanged;
+import io.millrace.replication.partition.PartitionEvent.InSyncChecked;
+import io.millrace.replication.partition.PartitionEvent.InSyncRejected;
+import io.millrace.replication.partition.PartitionEvent.LeaderCommitted;
+import io.millrace.replication.partition.PartitionEvent.LeaderHighWatermark;
+import io.millrace.replication.partition.PartitionEvent.LogDurable;
+import io.millrace.replication.partition.PartitionEvent.LogGrew;
+import io.millrace.replication.partition.PartitionEvent.LogOpenFailed;
+import io.millrace.replication.partition.PartitionEvent.LogOpened;
+import io.millrace.replication.partition.PartitionEvent.LogStartAdvanced;
+import io.millrace.replication.partition.PartitionEvent.LogStartAdvancing;
+import io.millrace.replication.partition.PartitionEvent.LogTruncated;
+import io.millrace.replication.partition.PartitionEvent.QueueWritten;
+import io.millrace.replication.partition.PartitionEvent.RecordsDeleted;
+import io.millrace.replication.partition.PartitionEvent.StopRequested;
+import io.millrace.replication.partition.PartitionEvent.TimeoutsChecked;
+import io.millrace.replication.partition.PartitionEvent.TruncationEnded;
+import io.millrace.replication.partition.PartitionEvent.TruncationRequested;
+import io.millrace.replication.partition.PartitionEvent.VerdictApplied;
+import io.millrace.replication.partition.Role.DelayedDeletion;
+import io.millrace.storage.AppendOutcome;
+import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.LogPosition;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Drives the state machine of broker 1 with lines of text, and describes its effects. {@code README.txt} among the transcripts
+ * explains the lines.
+ */
+final class Transcript {
+    private static final TopicIdPartition ID = new TopicIdPartition(new Uuid(1, 1), 0, "t");
+    private static final int BROKER = 1;
+    private static final long BROKER_EPOCH = 1;
+    private static final long LAG_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    private final Map<Integer, BrokerRegistration> brokers =
+            IntStream.rangeClosed(1, 3).boxed().collect(Collectors.toMap(id -> id, id -> broker(id, false)));
+    private final List<Append> unwritten = new ArrayList<>();
+    private final List<String> output = new ArrayList<>();
+
+    private @Nullable PartitionStateMachine machine;
+    private PartitionImage image = new PartitionImage(List.of(1, 2, 3), List.of(1, 2, 3), BROKER, 0, 0);
+    private int minInSync;
+    private TranscriptLog log = new TranscriptLog("");
+    private long nowNanos;
+    private String describedRole = "";
+    private @Nullable ApplyVerdict verdict;
+    private @Nullable InSyncChange proposal;
+
+    /** The words of a line: a command, perhaps one argument, and options of the form name=value. */
+    private record Line(String command, String argument, Map<String, String> options) {
+        static Line parse(String text) {
+            List<String> words = List.of(text.split(" +", -1));
+            Map<String, String> options = new HashMap<>();
+            String argument = "";
+            for (String word : words.subList(1, words.size())) {
+                int equals = word.indexOf('=');
+                if (equals < 0) {
+                    argument = word;
+                } else {
+                    options.put(word.substring(0, equals), word.substring(equals + 1));
+                }
+            }
+            return new Line(words.getFirst(), argument, options);
+        }
+
+        int number() {
+            return Integer.parseInt(argument);
+        }
+
+        String text(String name, String otherwise) {
+            return Objects.requireNonNullElse(options.remove(name), otherwise);
+        }
+
+        int number(String name, long otherwise) {
+            return Integer.parseInt(text(name, Long.toString(otherwise)));
+        }
+
+        List<Integer> ids(String name, List<Integer> otherwise) {
+            String ids = options.remove(name);
+            return ids == null
+                    ? otherwise
+                    : Arrays.stream(ids.split(",", -1)).map(Integer::valueOf).toList();
+        }
+    }
+
+    private static final class Append extends PartitionAppend {
+        private final String name;
+        private final int records;
+        private final long deadlineNanos;
+
+        Append(String name, int records, Origin origin, short acks, int leaderEpoch, long deadlineNanos) {
+            super(ByteBuffer.allocate(0), origin, acks, leaderEpoch);
+            this.name = name;
+            this.records = records;
+            this.deadlineNanos = deadlineNanos;
+        }
+
+        @Override
+        protected boolean isLate(long nowNanos) {
+            return nowNanos >= deadlineNanos;
+        }
+
+        @Override
+        protected void bufferFree() {}
+
+        @Override
+        protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
+            throw new AssertionError("the state machine must leave the completion to its effects");
+        }
+
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    private record Deletion(long offset) implements DelayedDeletion {
+        @Override
+        public boolean isAbandoned() {
+            return false;
+        }
+
+        @Override
+        public void complete(long lowWatermark) {
+            throw new AssertionError("the state machine must leave the completion to its effects");
+        }
+
+        @Override
+        public void fail(Errors error) {
+            complete(-1);
+        }
+    }
+
+    /** Returns the effects of a line. */
+    List<String> run(String text) {
+        output.clear();
+        Line line = Line.parse(text);
+        run(line);
+        if (!line.options().isEmpty()) {
+            throw new IllegalArgumentException("Unknown options " + line.options() + " in: " + text);
+        }
+        return List.copyOf(output);
+    }
+
+    private void run(Line line) {
+        int epoch = image.leaderEpoch();
+        switch (line.command()) {
+            case "start" -> start(line, false);
+            case "restart" -> start(line, true);
+            case "image" -> step(new ImageChanged(nextImage(line), minInSync));
+            case "fence" -> brokers.put(line.number(), broker(line.number(), true));
+            case "unfence" -> brokers.put(line.number(), broker(line.number(), false));
+            case "stop" -> step(new StopRequested(Errors.valueOf(line.argument())));
+            case "open" -> open(line);
+            case "open-fails" -> step(new LogOpenFailed(Errors.KAFKA_STORAGE_ERROR));
+            case "produce" -> append(line, Origin.CLIENT, (short) line.number("acks", -1), -1);
+            case "replicate" -> append(line, Origin.REPLICATION, (short) 1, line.number("epoch", epoch));
+            case "write" -> write();
+            case "flush" -> step(new LogDurable(log.end()));
+            case "queue-written" -> step(new QueueWritten());
+            case "fetch" -> fetch(line);
+            case "leader" -> leaderResponds(line);
+            case "wait" -> waitSeconds(line.number());
+            case "controller-rejects" -> {
+                InSyncChange change = Objects.requireNonNull(proposal);
+                step(new InSyncRejected(change.leaderEpoch(), change.partitionEpoch()));
+            }
+            case "truncate" -> step(new TruncationRequested(line.number("epoch", epoch)));
+            case "truncated" -> truncated(line.number());
+            case "delete-before" -> deleteBefore(line.number());
+            case "report" -> report(line);
+            case "force" -> step(new ComparisonForced());
+            case "applied" -> applied();
+            case "consume" -> consume(line.number("epoch", -1));
+            default -> throw new IllegalArgumentException("Unknown command in a transcript: " + line.command());
+        }
+    }
+
+    private static BrokerRegistration broker(int id, boolean fenced) {
+        return new BrokerRegistration(id, Uuid.ONE_UUID, BROKER_EPOCH, List.of(), null, fenced);
+    }
+
+    private PartitionImage nextImage(Line line) {
+        image = new PartitionImage(
+                line.ids("replicas", image.replicas()),
+                line.ids("isr", image.inSync()),
+                line.number("leader", image.leader()),
+                line.number("epoch", image.leaderEpoch()),
+                image.partitionEpoch() + 1,
+                new PartitionImage.Recovery(line.ids("eligible", List.of()), List.of(), false),
+                PartitionImage.Reassignment.NONE,
+                List.of());
+        return image;
+    }
+
+    private void start(Line line, boolean foundOnDisk) {
+        minInSync = line.number("min-isr", 2);
+        machine = new PartitionStateMachine(ID, new LeaderAndEpoch(BROKER, nextImage(line)), minInSync);
+        unwritten.clear();
+        describedRole = "";
+        if (foundOnDisk) {
+            step(new FoundOnDisk());
+        }
+        describeRole();
+    }
+
+    private static TranscriptLog log(Line line) {
+        TranscriptLog described = new TranscriptLog(line.text("log", ""));
+        described.committed = line.number("committed", 0);
+        described.lostEnd = line.number("lost-end", -1);
+        described.remoteEnd(line.number("remote-end", 0));
+        return described;
+    }
+
+    private void open(Line line) {
+        log = log(line);
+        step(new LogDurable(log.end()));
+        step(new LogOpened(log));
+    }
+
+    private void append(Line line, Origin origin, short acks, int leaderEpoch) {
+        long deadline = nowNanos + TIMEOUT_NANOS;
+        step(new AppendRequested(
+                new Append(line.argument(), line.number("records", 1), origin, acks, leaderEpoch, deadline)));
+    }
+
+    private void write() {
+        List<Append> appends = List.copyOf(unwritten);
+        unwritten.clear();
+        for (Append append : appends) {
+            long base = log.end().offset();
+            log.append(append.records, append.leaderEpoch());
+            step(new LogGrew(log.end()));
+            append.onOutcome(new AppendOutcome.Appended(base, -1, log.end()));
+        }
+    }
+
+    private void fetch(Line line) {
+        int offset = line.number("offset", 0);
+        var position = new FollowerPosition(
+                line.number("epoch", image.leaderEpoch()),
+                line.number("start", 0),
+                offset,
+                line.number("durable", offset));
+        boolean mayJoin = Objects.requireNonNull(brokers.get(line.number())).active();
+        step(new FollowerFetched(new FollowerFetch(line.number(), BROKER_EPOCH, position, mayJoin), nowNanos));
+        step(new InSyncChecked(nowNanos, _ -> LAG_MAX_NANOS, brokers));
+    }
+
+    private void leaderResponds(Line line) {
+        int epoch = line.number("epoch", image.leaderEpoch());
+        int highWatermark = line.number("high-watermark", 0);
+        step(new LeaderCommitted(epoch, new Role.CommittedRange(0, highWatermark)));
+        step(new LeaderHighWatermark(epoch, highWatermark));
+    }
+
+    private void waitSeconds(int seconds) {
+        nowNanos += TimeUnit.SECONDS.toNanos(seconds);
+        step(new TimeoutsChecked(nowNanos));
+        step(new InSyncChecked(nowNanos, _ -> LAG_MAX_NANOS, brokers));
+        checkComparison();
+    }
+
+    private void truncated(long offset) {
+        log.endAt(offset);
+        step(new LogTruncated(log.end()));
+        step(new TruncationEnded());
+    }
+
+    private void deleteBefore(long offset) {
+        step(new LogStartAdvancing());
+        log.startOffset = offset;
+        step(new LogStartAdvanced());
+        step(new RecordsDeleted(offset, new Deletion(offset)));
+    }
+
+    private void report(Line line) {
+        var follower = new FollowerLog(line.number(), BROKER_EPOCH, LogSummary.of(log(line), -1));
+        step(new FollowerReported(image.leaderEpoch(), follower, brokers, false));
+        checkComparison();
+    }
+
+    private void checkComparison() {
+        step(new ComparisonChecked(nowNanos, TIMEOUT_NANOS, brokers, false));
+        if (!machine().awaitedBrokers().isEmpty()) {
+            output.add("awaits the brokers " + machine().awaitedBrokers());
+        }
+    }
+
+    private void applied() {
+        ApplyVerdict last = Objects.requireNonNull(verdict);
+        int epoch = last.image().leaderEpoch();
+        if (last.verdict() instanceof Verdict.SkipLostEnd) {
+            step(new TruncationRequested(epoch));
+            log.endAt(log.lostEnd);
+            step(new LogGrew(log.end()));
+            step(new LogDurable(log.end()));
+            step(new TruncationEnded());
+        }
+        log.lostEnd = -1;
+        step(new VerdictApplied(epoch, last.verdict(), true));
+    }
+
+    private void consume(int leaderEpoch) {
+        Errors error = machine().status().checkReplica(leaderEpoch);
+        output.add(
+                error == Errors.NONE
+                        ? "reads up to " + machine().highWatermark().offset()
+                        : error.name());
+    }
+
+    private PartitionStateMachine machine() {
+        return Objects.requireNonNull(machine, "a transcript begins with 'start' or 'restart'");
+    }
+
+    private void step(PartitionEvent event) {
+        List<PartitionEffect> effects = machine().step(event);
+        describeRole();
+        for (PartitionEffect effect : effects) {
+            execute(effect);
+            String text = describe(effect);
+            if (!text.isEmpty()) {
+                output.add(text);
+            }
+        }
+    }
+
+    private void describeRole() {
+        String role = machine().status().role().getClass().getSimpleName();
+        if (!role.equals(describedRole)) {
+            describedRole = role;
+            output.add("role " + role);
+        }
+    }
+
+    private void execute(PartitionEffect effect) {
+        switch (effect) {
+            case Write(Append append, int leaderEpoch) -> {
+                append.started(written -> step(new AppendWritten(written)), leaderEpoch);
+                unwritten.add(append);
+            }
+            case Commit(LogPosition highWatermark) -> log.committed = highWatermark.offset();
+            case ForgetLostEnd _ -> log.lostEnd = -1;
+            case ProposeInSync(InSyncChange change) -> proposal = change;
+            case ApplyVerdict next -> verdict = next;
+            default -> {}
+        }
+    }
+
+    /** Empty for the effects that come with every write or every image, and would hide the others. */
+    private static String describe(PartitionEffect effect) {
+        return switch (effect) {
+            case AnnounceLogEnd _, AnnounceChange _, Fence _ -> "";
+            case Commit(LogPosition highWatermark) -> "high watermark " + highWatermark.offset();
+            case WarnOfLostRecords(long end, long committed) -> "warn: truncated to " + end + ", below " + committed;
+            case Refuse(Errors error) -> "refuse " + error;
+            case Reject(PartitionAppend append, Errors error) -> "reject " + append + " " + error;
+            case Acknowledge(PartitionAppend append) -> "acknowledge " + append;
+            case Fail(PartitionAppend append, Errors error) -> "fail " + append + " " + error;
+            case CompleteDeletion(DelayedDeletion request, long low) ->
+                "complete the deletion before " + request.offset() + ", low watermark " + low;
+            case FailDeletion(DelayedDeletion request, Errors error) ->
+                "fail the deletion before " + request.offset() + " " + error;
+            case OpenLog _ -> "open the log";
+            case Write(PartitionAppend append, int leaderEpoch) -> "write " + append + " in epoch " + leaderEpoch;
+            case ConfirmQueueWritten _ -> "confirm that the queue is written";
+            case ForgetLostEnd _ -> "forget the lost end";
+            case ProposeInSync(InSyncChange change) ->
+                "propose isr "
+                        + change.inSync().stream().map(InSyncReplica::brokerId).toList();
+            case StartComparison _ -> "start the comparison";
+            case ApplyVerdict(Verdict.HandOver(FollowerLog successor), PartitionImage _) ->
+                "hand over to " + successor.brokerId();
+            case ApplyVerdict(Verdict other, PartitionImage _) ->
+                "verdict " + other.getClass().getSimpleName();
+            case CatchUpWithRemote _ -> "restart the log behind the remote records";
+        };
+    }
+}

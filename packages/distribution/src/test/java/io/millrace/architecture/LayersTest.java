@@ -181,7 +181,7 @@ class LayersTest {
                 "broker\\.api\\.RequestStats",
                 "broker\\.verdict\\..*",
                 "broker\\.api\\.share\\.GroupRedrive.*",
-                "metadata\\.repair\\.(MovePlan|MoveRequest).*",
+                "metadata\\.move\\.(MovePlan|MoveRequest).*",
                 "broker\\.admin\\.(Move|CancelMoves|DescribeMoves)Operation.*",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",
                 "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow)",

@@ -1,8 +1,8 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.remote.RemoteImage;
-import io.millrace.metadata.repair.RepairImage;
 import java.util.Collection;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -28,7 +28,7 @@ import org.pcollections.PMap;
  * @param users SCRAM credentials by user name and mechanism
  * @param access ACLs, client quotas and delegation tokens
  * @param features versions of Kafka features that were set, such as {@code group.version}; others have their default
- * @param repair automatic moves, outages and maintenance
+ * @param moves automatic moves, outages and maintenance
  * @param deleted topics that can be restored
  * @param remote pointers to the records in the object store
  * @param replicas index of the replicas in {@code topics}
@@ -46,7 +46,7 @@ public record ClusterImage(
         PMap<String, PMap<ScramMechanism, StoredScramCredential>> users,
         AccessImage access,
         PMap<String, Integer> features,
-        RepairImage repair,
+        MoveImage moves,
         DeletedTopics deleted,
         RemoteImage remote,
         ReplicaIndex replicas) {
@@ -64,7 +64,7 @@ public record ClusterImage(
             HashTreePMap.empty(),
             AccessImage.EMPTY,
             HashTreePMap.empty(),
-            RepairImage.EMPTY,
+            MoveImage.EMPTY,
             DeletedTopics.EMPTY,
             RemoteImage.EMPTY,
             ReplicaIndex.EMPTY);
@@ -101,7 +101,7 @@ public record ClusterImage(
                 HashTreePMap.empty(),
                 AccessImage.EMPTY,
                 HashTreePMap.empty(),
-                RepairImage.EMPTY,
+                MoveImage.EMPTY,
                 DeletedTopics.EMPTY,
                 RemoteImage.EMPTY,
                 ReplicaIndex.of(topicsByName));
@@ -125,34 +125,34 @@ public record ClusterImage(
                 users,
                 access,
                 features,
-                repair,
+                moves,
                 deleted,
                 remote,
                 replicas);
     }
 
     public ClusterImage withUsers(PMap<String, PMap<ScramMechanism, StoredScramCredential>> newUsers) {
-        return with(version, newUsers, access, features, repair, deleted, remote);
+        return with(version, newUsers, access, features, moves, deleted, remote);
     }
 
     public ClusterImage withAccess(AccessImage newAccess, PMap<String, Integer> newFeatures) {
-        return with(version, users, newAccess, newFeatures, repair, deleted, remote);
+        return with(version, users, newAccess, newFeatures, moves, deleted, remote);
     }
 
-    public ClusterImage withRepair(RepairImage newRepair) {
-        return with(version, users, access, features, newRepair, deleted, remote);
+    public ClusterImage withMoves(MoveImage newMoves) {
+        return with(version, users, access, features, newMoves, deleted, remote);
     }
 
     public ClusterImage withDeleted(DeletedTopics newDeleted) {
-        return with(version, users, access, features, repair, newDeleted, remote);
+        return with(version, users, access, features, moves, newDeleted, remote);
     }
 
     public ClusterImage withRemote(RemoteImage newRemote) {
-        return with(version, users, access, features, repair, deleted, newRemote);
+        return with(version, users, access, features, moves, deleted, newRemote);
     }
 
     public ClusterImage withVersion(long newVersion) {
-        return with(newVersion, users, access, features, repair, deleted, remote);
+        return with(newVersion, users, access, features, moves, deleted, remote);
     }
 
     private ClusterImage with(
@@ -160,7 +160,7 @@ public record ClusterImage(
             PMap<String, PMap<ScramMechanism, StoredScramCredential>> newUsers,
             AccessImage newAccess,
             PMap<String, Integer> newFeatures,
-            RepairImage newRepair,
+            MoveImage newMoves,
             DeletedTopics newDeleted,
             RemoteImage newRemote) {
         return new ClusterImage(
@@ -176,7 +176,7 @@ public record ClusterImage(
                 newUsers,
                 newAccess,
                 newFeatures,
-                newRepair,
+                newMoves,
                 newDeleted,
                 newRemote,
                 replicas);

@@ -28,7 +28,7 @@ public record ElectionSettings(
         return new ElectionSettings(
                 minInSync(image, image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))),
                 Boolean.parseBoolean(value(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)),
-                image.repair().maintenance().keySet(),
+                image.moves().maintenance().keySet(),
                 FullDisks.brokers(image));
     }
 

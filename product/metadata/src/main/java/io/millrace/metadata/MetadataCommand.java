@@ -1,16 +1,16 @@
 package io.millrace.metadata;
 
 import io.millrace.metadata.access.DelegationTokenImage;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.MovePlan;
+import io.millrace.metadata.move.Outage;
 import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RemotePartition;
 import io.millrace.metadata.remote.RemoteTopic;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.MovePlan;
-import io.millrace.metadata.repair.Outage;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.ScramMechanism;

@@ -35,8 +35,8 @@ final class ClusterInvariants {
         }
         assertThat(after.replicas()).as("replica index").isEqualTo(ReplicaIndex.of(after.topics()));
         checkDelta(before, applied);
-        after.repair()
-                .moves()
+        after.moves()
+                .inProgress()
                 .forEach((topic, moves) -> assertThat(moves.keySet())
                         .as("automatic moves end with their reassignments")
                         .allMatch(index -> after.topic(topic)

@@ -29,8 +29,8 @@ import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.command.CommandProcessor;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveKind;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -250,7 +250,7 @@ final class RandomClusterHistory {
         PartitionImage partition = topic.partitions().get(index);
         List<Integer> target = switch (random.nextInt(4)) {
             case 0 ->
-                image.repair()
+                image.moves()
                         .move(topic.id(), index)
                         .map(AutomaticMove::original)
                         .orElse(partition.replicas());

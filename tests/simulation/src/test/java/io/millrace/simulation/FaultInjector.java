@@ -287,7 +287,7 @@ final class FaultInjector {
         ClusterImage image = cluster.quorum().latest();
         TopicImage topic = image.topic(WorkloadTopics.PLAIN).orElseThrow();
         return IntStream.range(0, topic.partitions().size())
-                .filter(index -> image.repair().move(topic.id(), index).isEmpty())
+                .filter(index -> image.moves().move(topic.id(), index).isEmpty())
                 .mapToObj(topic.partitions()::get)
                 .anyMatch(partition ->
                         partition.isReassigning() && partition.targetReplicas().contains(brokerId));

@@ -7,7 +7,7 @@ import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.config.keys.BrokerRepairKeys;
+import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.controller.ImageBalance;
 import io.millrace.metadata.load.ClusterLoad;
@@ -317,7 +317,7 @@ final class Simulation {
     /** The delay is often shorter than an outage, so that brokers return during and after the repair of their replicas. */
     private void configureRepair() {
         Map<String, String> values = Map.of(
-                BrokerRepairKeys.REPAIR_DELAY_MS,
+                BrokerMoveKeys.REPAIR_DELAY_MS,
                 Integer.toString(timeline.random().nextInt(4) * 1_000));
         cluster.quorum()
                 .append(new ChangeConfigs(List.of(new ConfigChange(ElectionSettings.ALL_BROKERS, values, List.of()))));

@@ -216,7 +216,7 @@ public final class BrokerActivity implements AutoCloseable {
             case CHANGES -> history.since(query.sinceMs()).stream();
             case LAG -> LagRows.positions(groups, selected, image(), onIncomplete);
             case BROKERS -> Stream.of(process.state().get());
-            case REPAIR -> RepairRow.of(image(), process.automation().apply(image())).stream();
+            case REPAIR -> OutageRow.of(image(), process.automation().apply(image())).stream();
             case BALANCE -> BalanceRows.load(process.load().apply(image()));
             case PINS -> BalanceRows.pins(image(), selected);
             case FILES -> LogFileRow.search(brokerId(), logs);

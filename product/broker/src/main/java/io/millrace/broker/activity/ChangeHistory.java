@@ -2,7 +2,7 @@ package io.millrace.broker.activity;
 
 import io.millrace.broker.activity.ActivityRows.ChangeRow;
 import io.millrace.broker.audit.ChangeSink;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveKind;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.security.acl.ClientAccess;
 import java.io.BufferedOutputStream;

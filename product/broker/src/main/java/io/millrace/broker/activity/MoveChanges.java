@@ -1,8 +1,8 @@
 package io.millrace.broker.activity;
 
 import io.millrace.broker.activity.ActivityRows.ChangeRow;
-import io.millrace.metadata.repair.MoveBatch;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveImage.MoveBatch;
+import io.millrace.metadata.move.MoveKind;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Consumer;

@@ -39,7 +39,7 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
                 history.add(row("broker", Integer.toString(broker), state));
             }
         }
-        after.repair()
+        after.moves()
                 .latestBatch()
                 .filter(batch -> batch.version() > before.version())
                 .ifPresent(batch -> moves.add(batch, System.currentTimeMillis()));

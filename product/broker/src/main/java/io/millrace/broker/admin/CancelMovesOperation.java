@@ -7,9 +7,9 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.EndMoves;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.repair.MovePlan;
-import io.millrace.metadata.repair.MoveRequest;
-import io.millrace.metadata.repair.MoveRequest.Progress;
+import io.millrace.metadata.move.MovePlan;
+import io.millrace.metadata.move.MoveRequest;
+import io.millrace.metadata.move.MoveRequest.Progress;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +41,7 @@ public record CancelMovesOperation(MetadataLog metadata) implements Operation<Ca
     @Override
     public CompletableFuture<Progress> run(OperationContext context, Request request) {
         ClusterImage image = CommandResults.latestImage(metadata).join();
-        MoveRequest stored = image.repair().requests().get(request.broker());
+        MoveRequest stored = image.moves().requests().get(request.broker());
         return stored == null || !stored.isRunning()
                 ? CompletableFuture.completedFuture(Progress.NONE)
                 : context.submit(new EndMoves(stored.id(), true))

@@ -7,8 +7,8 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.MoveRequestCommands;
-import io.millrace.metadata.repair.MoveRequest;
-import io.millrace.metadata.repair.MoveRequest.Progress;
+import io.millrace.metadata.move.MoveRequest;
+import io.millrace.metadata.move.MoveRequest.Progress;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
 import java.util.Comparator;
@@ -26,12 +26,12 @@ public record DescribeMovesOperation(MetadataLog metadata) implements Operation<
     /**
      * @param version of the metadata, which another broker may not have reached yet
      * @param supported whether the feature level lets the controller execute plans
-     * @param byBroker the latest plan for each {@link io.millrace.metadata.repair.MovePlan#broker}, the oldest first
+     * @param byBroker the latest plan for each {@link io.millrace.metadata.move.MovePlan#broker}, the oldest first
      */
     public record Plans(long version, boolean supported, Map<Integer, Progress> byBroker) {
         static Plans of(ClusterImage image) {
             Map<Integer, Progress> plans = new LinkedHashMap<>();
-            image.repair().requests().values().stream()
+            image.moves().requests().values().stream()
                     .sorted(Comparator.comparingLong(MoveRequest::id))
                     .forEach(each -> plans.put(each.plan().broker(), MoveRequestCommands.progress(image, each)));
             return new Plans(image.version(), image.featureLevel() >= FeatureLevel.REQUESTED_MOVES, plans);

@@ -41,7 +41,7 @@ public record MaintenanceOperation(MetadataLog metadata) implements Operation<Ma
 
     @Override
     public CompletableFuture<Empty> run(OperationContext context, Request request) {
-        boolean isChange = metadata.image().repair().isInMaintenance(request.broker()) != request.start();
+        boolean isChange = metadata.image().moves().isInMaintenance(request.broker()) != request.start();
         String change = request.start() ? "maintenance started" : "maintenance ended";
         return context.submit(new SetMaintenance(request.broker(), request.start(), System.currentTimeMillis()))
                 .thenApply(_ ->

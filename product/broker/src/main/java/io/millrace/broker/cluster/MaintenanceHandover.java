@@ -32,12 +32,12 @@ final class MaintenanceHandover {
 
     void tick(ClusterImage image, long nowNanos) throws IOException {
         boolean isDue = !attempts.isRunning() && (!attempts.hasStarted() || nowNanos - lastAttemptNanos >= RETRY_NANOS);
-        if (!image.repair().isInMaintenance(brokerId) || !isDue || !controller.isController()) {
+        if (!image.moves().isInMaintenance(brokerId) || !isDue || !controller.isController()) {
             return;
         }
         List<String> successors = new ArrayList<>(controller.successors(image));
         image.members().values().stream()
-                .filter(member -> image.repair().isInMaintenance(member.id()))
+                .filter(member -> image.moves().isInMaintenance(member.id()))
                 .forEach(member -> successors.remove(RatisSettings.peerId(member.id(), member.directory())));
         if (!successors.isEmpty()) {
             lastAttemptNanos = nowNanos;

@@ -3,7 +3,7 @@ package io.millrace.broker.verdict;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.MemoryRow;
-import io.millrace.broker.activity.RepairRow;
+import io.millrace.broker.activity.OutageRow;
 import io.millrace.broker.activity.UnknownLogRow;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;
@@ -49,9 +49,9 @@ public final class ClusterVerdict {
     }
 
     private String repair() {
-        for (RepairRow row : reports.ofSelected(Subject.REPAIR, RepairRow.class, RepairRow::broker)) {
+        for (OutageRow row : reports.ofSelected(Subject.REPAIR, OutageRow.class, OutageRow::broker)) {
             diagnosis.add(
-                    row.kind().equals(RepairRow.HINT) ? Level.HINT : Level.WARNING, row.finding() + '.', row.action());
+                    row.kind().equals(OutageRow.HINT) ? Level.HINT : Level.WARNING, row.finding() + '.', row.action());
         }
         return "No broker is in maintenance, and no repair is pending.";
     }

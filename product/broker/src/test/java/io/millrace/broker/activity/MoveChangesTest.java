@@ -2,8 +2,8 @@ package io.millrace.broker.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.repair.MoveBatch;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveImage.MoveBatch;
+import io.millrace.metadata.move.MoveKind;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -6,7 +6,7 @@ import io.millrace.broker.api.TestCluster;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
-import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.move.MovePlan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -5,7 +5,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.metadata.balance.BrokerDrain;
 import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaMove;
-import io.millrace.metadata.repair.MoveRequest.Progress;
+import io.millrace.metadata.move.MoveRequest.Progress;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -4,7 +4,7 @@ import io.millrace.broker.admin.CancelMovesOperation;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.Table;
 import io.millrace.metadata.balance.ReplicaMove;
-import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.move.MovePlan;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.millrace.cli.cluster;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
-import io.millrace.broker.activity.RepairRow;
+import io.millrace.broker.activity.OutageRow;
 import io.millrace.broker.activity.ReportOperation;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
@@ -57,7 +57,7 @@ final class ClusterStatusCommand extends AdminCommand {
         List<Node> nodes = cluster.brokers().stream().map(Broker::node).toList();
         FeatureLevels levels = FeatureLevels.of(admin, nodes);
         Set<Integer> cordoned = cordoned(admin, nodes);
-        List<RepairRow> repairs = repairs(admin);
+        List<OutageRow> repairs = repairs(admin);
         Map<Integer, ProgramVersion> versions = versions(admin, nodes, levels);
         if (json) {
             printJson(toJson(cluster, levels, versions, cordoned, repairs));
@@ -69,9 +69,9 @@ final class ClusterStatusCommand extends AdminCommand {
     }
 
     /** Brokers in maintenance, and repairs. Apache Kafka and older brokers have neither. */
-    private static List<RepairRow> repairs(Admin admin) {
-        return ActivityClient.rows(admin, Subject.REPAIR, "", RepairRow.class)
-                .filter(row -> !row.kind().equals(RepairRow.HINT))
+    private static List<OutageRow> repairs(Admin admin) {
+        return ActivityClient.rows(admin, Subject.REPAIR, "", OutageRow.class)
+                .filter(row -> !row.kind().equals(OutageRow.HINT))
                 .toList();
     }
 
@@ -179,7 +179,7 @@ final class ClusterStatusCommand extends AdminCommand {
             FeatureLevels levels,
             Map<Integer, ProgramVersion> versions,
             Set<Integer> cordoned,
-            List<RepairRow> repairs) {
+            List<OutageRow> repairs) {
         return JsonText.object(
                 "clusterId",
                 cluster.clusterId(),
@@ -198,12 +198,12 @@ final class ClusterStatusCommand extends AdminCommand {
                 cluster.underReplicated().stream().map(TopicPartition::toString).toList(),
                 "maintenance",
                 repairs.stream()
-                        .filter(row -> row.kind().equals(RepairRow.MAINTENANCE))
-                        .map(RepairRow::broker)
+                        .filter(row -> row.kind().equals(OutageRow.MAINTENANCE))
+                        .map(OutageRow::broker)
                         .toList(),
                 "repairs",
                 repairs.stream()
-                        .filter(row -> row.kind().equals(RepairRow.OUTAGE))
+                        .filter(row -> row.kind().equals(OutageRow.OUTAGE))
                         .map(row -> JsonText.object("broker", row.broker(), "state", row.state()))
                         .toList());
     }

@@ -3,8 +3,8 @@ package io.millrace.cli.cluster;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.metadata.balance.ReplicaMove;
-import io.millrace.metadata.repair.MoveRequest.Progress;
-import io.millrace.metadata.repair.MoveRequest.State;
+import io.millrace.metadata.move.MoveRequest.Progress;
+import io.millrace.metadata.move.MoveRequest.State;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

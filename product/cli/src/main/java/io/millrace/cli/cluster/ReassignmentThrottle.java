@@ -4,7 +4,7 @@ import static io.millrace.cli.command.AdminCommand.allTopicNames;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.metadata.balance.ReplicaMove;
-import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.move.MovePlan;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;

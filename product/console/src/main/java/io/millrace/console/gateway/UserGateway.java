@@ -210,7 +210,7 @@ public final class UserGateway implements ConsoleView {
     @Override
     public boolean isInMaintenance(BrokerRegistration broker) {
         requireOnCluster(AclOperation.DESCRIBE);
-        return image().repair().isInMaintenance(broker.id());
+        return image().moves().isInMaintenance(broker.id());
     }
 
     @Override

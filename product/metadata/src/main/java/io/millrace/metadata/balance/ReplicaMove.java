@@ -1,6 +1,6 @@
 package io.millrace.metadata.balance;
 
-import io.millrace.metadata.repair.MovePlan;
+import io.millrace.metadata.move.MovePlan;
 import java.util.List;
 
 /**

@@ -138,15 +138,15 @@ public final class CommandCodec {
             case DeleteDelegationTokens delete ->
                 header(out, DELETE_DELEGATION_TOKENS).list(delete.ids(), out::string);
             case SetFeatureVersions set -> FeatureFields.write(header(out, SET_FEATURE_VERSIONS), set.versions());
-            case MoveReplicas move -> RepairFields.write(header(out, MOVE_REPLICAS), move);
+            case MoveReplicas move -> MoveFields.write(header(out, MOVE_REPLICAS), move);
             case RequestMoves request ->
-                RepairFields.write(header(out, REQUEST_MOVES), request.plan()).bool(request.appends());
+                MoveFields.write(header(out, REQUEST_MOVES), request.plan()).bool(request.appends());
             case AdvanceMoves advance ->
                 header(out, ADVANCE_MOVES).int64(advance.requestId()).int32(advance.until());
             case EndMoves end -> header(out, END_MOVES).int64(end.requestId()).bool(end.cancelled());
-            case RecordOutages outages -> RepairFields.writeOutages(header(out, RECORD_OUTAGES), outages.outages());
+            case RecordOutages outages -> MoveFields.writeOutages(header(out, RECORD_OUTAGES), outages.outages());
             case ReportDamage report -> ClusterCommandFields.write(header(out, REPORT_DAMAGE), report);
-            case SetMaintenance set -> RepairFields.write(header(out, SET_MAINTENANCE), set);
+            case SetMaintenance set -> MoveFields.write(header(out, SET_MAINTENANCE), set);
             case KeepDeletedTopic keep -> DeletedTopicFields.write(header(out, KEEP_DELETED_TOPIC), keep);
             case RestoreTopic restore -> DeletedTopicFields.write(header(out, RESTORE_TOPIC), restore);
             case ExpireDeletedTopics expire ->
@@ -217,13 +217,13 @@ public final class CommandCodec {
             case SET_DELEGATION_TOKEN -> new SetDelegationToken(AccessFields.token(in));
             case DELETE_DELEGATION_TOKENS -> new DeleteDelegationTokens(in.list(Integer.BYTES, in::string));
             case SET_FEATURE_VERSIONS -> new SetFeatureVersions(FeatureFields.read(in));
-            case MOVE_REPLICAS -> RepairFields.moveReplicas(in);
-            case REQUEST_MOVES -> new RequestMoves(RepairFields.plan(in), in.bool());
+            case MOVE_REPLICAS -> MoveFields.moveReplicas(in);
+            case REQUEST_MOVES -> new RequestMoves(MoveFields.plan(in), in.bool());
             case ADVANCE_MOVES -> new AdvanceMoves(in.int64(), in.int32());
             case END_MOVES -> new EndMoves(in.int64(), in.bool());
-            case RECORD_OUTAGES -> new RecordOutages(RepairFields.outages(in));
+            case RECORD_OUTAGES -> new RecordOutages(MoveFields.outages(in));
             case REPORT_DAMAGE -> ClusterCommandFields.reportDamage(in);
-            case SET_MAINTENANCE -> RepairFields.setMaintenance(in);
+            case SET_MAINTENANCE -> MoveFields.setMaintenance(in);
             case KEEP_DELETED_TOPIC -> DeletedTopicFields.keep(in);
             case RESTORE_TOPIC -> DeletedTopicFields.restore(in);
             case EXPIRE_DELETED_TOPICS -> new ExpireDeletedTopics(in.int64());

@@ -6,8 +6,8 @@ import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.remote.RemoteImage;
-import io.millrace.metadata.repair.RepairImage;
 import java.nio.ByteBuffer;
 import java.util.Comparator;
 import java.util.List;
@@ -54,7 +54,7 @@ public final class ImageCodec {
             FeatureFields.write(out, image.features());
         }
         if (format >= ImageFormatV5.VERSION) {
-            RepairFields.write(out, image.repair());
+            MoveFields.write(out, image.moves());
             DeletedTopicFields.write(out, image.deleted());
         }
         if (format >= ImageFormatV6.VERSION) {
@@ -62,20 +62,20 @@ public final class ImageCodec {
         }
         if (format >= ImageFormatV7.VERSION) {
             out.list(image.deleted().discarded(), out::uuid);
-            RepairFields.writeRequests(out, image.repair().requests());
+            MoveFields.writeRequests(out, image.moves().requests());
         }
         return out.toBytes();
     }
 
     /** The oldest format that can hold the image. */
     private static int format(ClusterImage image) {
-        if (!image.deleted().discarded().isEmpty() || !image.repair().requests().isEmpty()) {
+        if (!image.deleted().discarded().isEmpty() || !image.moves().requests().isEmpty()) {
             return ImageFormatV7.VERSION;
         }
         if (!image.remote().equals(RemoteImage.EMPTY)) {
             return ImageFormatV6.VERSION;
         }
-        if (!image.repair().equals(RepairImage.EMPTY)
+        if (!image.moves().equals(MoveImage.EMPTY)
                 || PartitionFields.hasDamage(image)
                 || !image.deleted().isEmpty()) {
             return ImageFormatV5.VERSION;
@@ -115,14 +115,14 @@ public final class ImageCodec {
             image = image.withAccess(access, HashTreePMap.from(FeatureFields.read(in)));
         }
         if (format >= ImageFormatV5.VERSION) {
-            image = image.withRepair(RepairFields.repair(in)).withDeleted(DeletedTopicFields.read(in));
+            image = image.withMoves(MoveFields.image(in)).withDeleted(DeletedTopicFields.read(in));
         }
         if (format >= ImageFormatV6.VERSION) {
             image = image.withRemote(RemoteFields.image(in));
         }
         if (format >= ImageFormatV7.VERSION) {
             image = image.withDeleted(image.deleted().withDiscarded(in.list(CommandFormatV1.UUID_BYTES, in::uuid)));
-            image = image.withRepair(image.repair().withRequests(RepairFields.requests(in)));
+            image = image.withMoves(image.moves().withRequests(MoveFields.requests(in)));
         }
         in.requireEnd();
         return image;

@@ -2,11 +2,11 @@ package io.millrace.metadata.codec;
 
 /**
  * Version 5 of a whole image, in the notation of {@link CommandFormatV1}: {@link ImageFormatV4} followed by the state of feature level 7.
- * It is written only if there is such state. {@link RepairFields} numbers the kinds, causes and states.
+ * It is written only if there is such state. {@link MoveFields} numbers the kinds, causes and states.
  *
  * <pre>
- * image  = ... as in version 4 ..., repair, deleted
- * repair = onByDefault int8, moves [topicId uuid, [partition int32, kind int8, original [int32]]], latestBatch [batch] (at most one),
+ * image  = ... as in version 4 ..., moves, deleted
+ * moves  = onByDefault int8, inProgress [topicId uuid, [partition int32, kind int8, original [int32]]], latestBatch [batch] (at most one),
  *          outages [outage], maintenance [brokerId int32, sinceMs int64], withFailedDisk [brokerId int32]
  * batch  = version int64, kind int8, reason string, partitions int32
  * outage = brokerId int32, cause int8, elapsedMs int64, state int8

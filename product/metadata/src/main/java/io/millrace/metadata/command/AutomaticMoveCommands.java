@@ -17,9 +17,9 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveBatch;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveImage.MoveBatch;
+import io.millrace.metadata.move.MoveKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -60,7 +60,7 @@ final class AutomaticMoveCommands {
         }
         if (changed > 0) {
             MoveBatch batch = new MoveBatch(image.version(), command.kind(), command.reason(), changed);
-            next.repair(repair -> repair.withLatestBatch(batch));
+            next.moves(all -> all.withLatestBatch(batch));
         }
         return next.doneIfChanged(new PartitionResults(results));
     }
@@ -69,7 +69,7 @@ final class AutomaticMoveCommands {
         ClusterImage image = next.image();
         TopicImage topic = TopicCommands.requirePartition(image, move.topicId(), move.partition());
         PartitionImage before = topic.partitions().get(move.partition());
-        Optional<AutomaticMove> running = image.repair().move(topic.id(), move.partition());
+        Optional<AutomaticMove> running = image.moves().move(topic.id(), move.partition());
         if (before.isReassigning() && running.isEmpty()) {
             throw new RefusedCommandException(Errors.REASSIGNMENT_IN_PROGRESS, "A user is reassigning the partition");
         }
@@ -90,7 +90,7 @@ final class AutomaticMoveCommands {
         PartitionImage after = change.build();
         next.partition(topic.name(), move.partition(), after);
         if (after.isReassigning()) {
-            next.repair(repair -> repair.withMove(topic.id(), move.partition(), new AutomaticMove(kind, original)));
+            next.moves(all -> all.withMove(topic.id(), move.partition(), new AutomaticMove(kind, original)));
         }
         return after;
     }
@@ -105,7 +105,7 @@ final class AutomaticMoveCommands {
         List<Integer> target = move.replicas();
         boolean areNewBrokersUsable = without(target, partition.replicas()).stream()
                 .allMatch(id -> BrokerCommands.isActive(image, id)
-                        && (kind == MoveKind.REQUESTED || image.repair().acceptsMoves(id)));
+                        && (kind == MoveKind.REQUESTED || image.moves().acceptsMoves(id)));
         if (target.isEmpty() || Set.copyOf(target).size() < target.size() || !areNewBrokersUsable) {
             throw new RefusedCommandException(
                     Errors.INVALID_REPLICA_ASSIGNMENT,
@@ -136,7 +136,7 @@ final class AutomaticMoveCommands {
     static Applied recordOutages(ClusterImage image, RecordOutages command) {
         FeatureLevel.require(image, FeatureLevel.SELF_REPAIR);
         return ImageBuilder.of(image)
-                .repair(repair -> repair.withOutages(command.outages()))
+                .moves(all -> all.withOutages(command.outages()))
                 .doneIfChanged(new CommandResult.Done());
     }
 }

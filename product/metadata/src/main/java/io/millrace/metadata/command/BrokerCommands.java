@@ -36,7 +36,7 @@ final class BrokerCommands {
             return SingleNodeRegistration.register(image, command.broker());
         }
         BrokerRegistration broker = command.broker().withEpoch(image.version() + 1);
-        ImageBuilder next = ImageBuilder.of(image).broker(broker).repair(repair -> repair.withDisk(broker.id(), false));
+        ImageBuilder next = ImageBuilder.of(image).broker(broker).moves(all -> all.withDisk(broker.id(), false));
         forEachPartition(next, broker.id(), (topic, partition, change) -> {
             if (partition.leader() == broker.id()) {
                 change.leaderRestarted();
@@ -152,13 +152,13 @@ final class BrokerCommands {
                     "Broker " + id + " is not registered. The brokers are "
                             + new TreeSet<>(image.brokers().keySet()));
         }
-        if (image.repair().isInMaintenance(id) == command.inMaintenance()) {
+        if (image.moves().isInMaintenance(id) == command.inMaintenance()) {
             return new Applied(image, new CommandResult.Done());
         }
-        PMap<Integer, Long> before = image.repair().maintenance();
+        PMap<Integer, Long> before = image.moves().maintenance();
         ImageBuilder next = ImageBuilder.of(image)
                 .broker(broker)
-                .repair(repair -> repair.withMaintenance(
+                .moves(all -> all.withMaintenance(
                         command.inMaintenance() ? before.plus(id, command.timeMs()) : before.minus(id)));
         forEachPartition(next, id, (topic, partition, change) -> {
             if (partition.replicas().getFirst() == id) {
@@ -184,7 +184,7 @@ final class BrokerCommands {
         }
         ImageBuilder next = ImageBuilder.of(image)
                 .broker(changed)
-                .repair(repair -> repair.withDisk(broker.id(), image.featureLevel() >= FeatureLevel.SELF_REPAIR));
+                .moves(all -> all.withDisk(broker.id(), image.featureLevel() >= FeatureLevel.SELF_REPAIR));
         forEachPartition(next, broker.id(), (topic, partition, change) -> {
             if (offline.contains(partition.directory(broker.id()))) {
                 change.removeFromInSync(broker.id());

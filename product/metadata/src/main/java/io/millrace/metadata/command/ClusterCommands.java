@@ -14,7 +14,7 @@ import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
-import io.millrace.metadata.repair.RepairImage;
+import io.millrace.metadata.move.MoveImage;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -45,7 +45,7 @@ final class ClusterCommands {
             next.configs(ALL_BROKERS, image.configs(ALL_BROKERS).plusAll(MinInSyncDefault.OF_NEW_CLUSTER));
         }
         return next.cluster(command.clusterId(), command.featureLevel())
-                .repair(none -> command.featureLevel() >= FeatureLevel.SELF_REPAIR ? RepairImage.OF_NEW_CLUSTER : none)
+                .moves(none -> command.featureLevel() >= FeatureLevel.SELF_REPAIR ? MoveImage.OF_NEW_CLUSTER : none)
                 .done();
     }
 

@@ -13,9 +13,9 @@ import io.millrace.metadata.ReplicaIndex;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.access.AccessImage;
+import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteTopic;
-import io.millrace.metadata.repair.RepairImage;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +50,7 @@ final class ImageBuilder {
     private PMap<String, PMap<ScramMechanism, StoredScramCredential>> users;
     private AccessImage access;
     private PMap<String, Integer> features;
-    private RepairImage repair;
+    private MoveImage moves;
     private DeletedTopics deleted;
     private RemoteImage remote;
     private ReplicaIndex replicas;
@@ -68,7 +68,7 @@ final class ImageBuilder {
         users = before.users();
         access = before.access();
         features = before.features();
-        repair = before.repair();
+        moves = before.moves();
         deleted = before.deleted();
         remote = before.remote();
         replicas = before.replicas();
@@ -105,9 +105,9 @@ final class ImageBuilder {
         changedBrokers.add(brokerId);
         members = members.minus(brokerId);
         brokers = brokers.minus(brokerId);
-        repair = repair.withMaintenance(repair.maintenance().minus(brokerId))
+        moves = moves.withMaintenance(moves.maintenance().minus(brokerId))
                 .withDisk(brokerId, false)
-                .withRequests(repair.requests().minus(brokerId));
+                .withRequests(moves.requests().minus(brokerId));
         return this;
     }
 
@@ -135,7 +135,7 @@ final class ImageBuilder {
                     .add(index);
         }
         if (!partition.isReassigning()) {
-            repair = repair.withoutMove(topic.id(), index);
+            moves = moves.withoutMove(topic.id(), index);
         }
         replicas = replicas.withReplicas(topicName, current.replicas(), partition.replicas());
         topics = topics.plus(
@@ -159,7 +159,7 @@ final class ImageBuilder {
         replicas = replicas.withTopic(topic.name(), topic.partitions(), List.of());
         topics = topics.minus(topic.name());
         topicNames = topicNames.minus(topic.id());
-        repair = repair.withoutMoves(topic.id());
+        moves = moves.withoutMoves(topic.id());
         return configs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), null);
     }
 
@@ -182,8 +182,8 @@ final class ImageBuilder {
         return this;
     }
 
-    ImageBuilder repair(UnaryOperator<RepairImage> change) {
-        repair = change.apply(repair);
+    ImageBuilder moves(UnaryOperator<MoveImage> change) {
+        moves = change.apply(moves);
         return this;
     }
 
@@ -231,7 +231,7 @@ final class ImageBuilder {
                 users,
                 access,
                 features,
-                repair,
+                moves,
                 deleted,
                 remote,
                 replicas);
@@ -292,7 +292,7 @@ final class ImageBuilder {
         boolean hasChanged = !changedTopics.isEmpty()
                 || !changedBrokers.isEmpty()
                 || !changedConfigs.isEmpty()
-                || !repair.equals(before.repair())
+                || !moves.equals(before.moves())
                 || !changedRemoteLogs.isEmpty()
                 || !remote.equals(before.remote())
                 || !deleted.equals(before.deleted());

@@ -15,13 +15,13 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.CordonedLogDirs;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.MovePlan;
-import io.millrace.metadata.repair.MovePlan.Step;
-import io.millrace.metadata.repair.MoveRequest;
-import io.millrace.metadata.repair.MoveRequest.Progress;
-import io.millrace.metadata.repair.MoveRequest.State;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.MovePlan;
+import io.millrace.metadata.move.MovePlan.Step;
+import io.millrace.metadata.move.MoveRequest;
+import io.millrace.metadata.move.MoveRequest.Progress;
+import io.millrace.metadata.move.MoveRequest.State;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +37,7 @@ public final class MoveRequestCommands {
     static Applied request(ClusterImage image, MovePlan plan, boolean appends) {
         FeatureLevel.require(image, FeatureLevel.REQUESTED_MOVES);
         requireValid(image, plan);
-        MoveRequest replaced = image.repair().requests().get(plan.broker());
+        MoveRequest replaced = image.moves().requests().get(plan.broker());
         List<Step> kept = replaced == null ? List.of() : activeSteps(image, replaced);
         int started = kept.size();
         if (appends) {
@@ -102,7 +102,7 @@ public final class MoveRequestCommands {
 
     /** Commands before version 1.0 and Kafka's tools know no plans, and end a drain only by removing the cordon. */
     static void cancelUncordonedDrains(ClusterImage before, ImageBuilder next) {
-        for (MoveRequest request : before.repair().runningRequests()) {
+        for (MoveRequest request : before.moves().runningRequests()) {
             int broker = request.plan().broker();
             if (CordonedLogDirs.areWildcard(before, broker) && !CordonedLogDirs.areWildcard(next.image(), broker)) {
                 end(next, new EndMoves(request.id(), true));
@@ -119,7 +119,7 @@ public final class MoveRequestCommands {
                 .map(step -> move(image, step, step.from()))
                 .toList();
         return AutomaticMoveCommands.move(
-                next.repair(repair -> repair.withRequest(
+                next.moves(all -> all.withRequest(
                         new MoveRequest(request.id(), plan.withSteps(List.of()), 0, Optional.of(result)))),
                 new MoveReplicas(
                         MoveKind.REQUESTED, "stopping the copies of the " + MovePlan.describe(plan.broker()), back));
@@ -150,7 +150,7 @@ public final class MoveRequestCommands {
     public static List<Step> activeSteps(ClusterImage image, MoveRequest request) {
         return request.startedSteps().stream()
                 .filter(step -> image.topic(step.topic())
-                        .flatMap(topic -> image.repair().move(topic.id(), step.partition()))
+                        .flatMap(topic -> image.moves().move(topic.id(), step.partition()))
                         .equals(Optional.of(new AutomaticMove(MoveKind.REQUESTED, step.from()))))
                 .filter(step ->
                         partition(image, step).orElseThrow().targetReplicas().equals(step.to()))
@@ -175,11 +175,11 @@ public final class MoveRequestCommands {
     }
 
     private static ImageBuilder with(ClusterImage image, MoveRequest request) {
-        return ImageBuilder.of(image).repair(repair -> repair.withRequest(request));
+        return ImageBuilder.of(image).moves(all -> all.withRequest(request));
     }
 
     private static MoveRequest running(ClusterImage image, long id) {
-        return image.repair().runningRequests().stream()
+        return image.moves().runningRequests().stream()
                 .filter(request -> request.id() == id)
                 .findAny()
                 .orElseThrow(() -> new RefusedCommandException(

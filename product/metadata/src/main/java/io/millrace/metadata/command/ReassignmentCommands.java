@@ -88,7 +88,7 @@ final class ReassignmentCommands {
         }
         PartitionImage after = change.build();
         next.partition(topic.name(), target.partition(), after);
-        next.repair(repair -> repair.withoutMove(topic.id(), target.partition()));
+        next.moves(all -> all.withoutMove(topic.id(), target.partition()));
         if (after.targetReplicas().size() < before.targetReplicas().size()) {
             // The controller would otherwise add the removed replicas again.
             ExplicitReplicationFactor.markExplicit(next, topic.name());

@@ -51,7 +51,7 @@ final class ReplicaAssignments {
         }
         int leader = active.stream()
                 .sorted(Comparator.<Integer, Boolean>comparing(id -> FullDisks.isMarked(image, id))
-                        .thenComparing(image.repair()::isInMaintenance))
+                        .thenComparing(image.moves()::isInMaintenance))
                 .findFirst()
                 .orElseThrow();
         return new PartitionImage(replicas, active, leader, 0, 0);

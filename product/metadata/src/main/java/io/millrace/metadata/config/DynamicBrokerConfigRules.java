@@ -2,7 +2,7 @@ package io.millrace.metadata.config;
 
 import io.millrace.metadata.config.InvalidSettingsException.Problem;
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.metadata.config.keys.BrokerRepairKeys;
+import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
@@ -45,7 +45,7 @@ final class DynamicBrokerConfigRules {
                     "Cannot update these configs for all brokers, a broker id must be given: " + perBroker);
         }
         List<String> ofController = set.keySet().stream()
-                .filter(BrokerRepairKeys.OF_CONTROLLER::contains)
+                .filter(BrokerMoveKeys.OF_CONTROLLER::contains)
                 .sorted()
                 .toList();
         if (!broker.isEmpty() && !ofController.isEmpty()) {

@@ -6,7 +6,7 @@ import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.config.DescribedConfig.Synonym;
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.metadata.config.keys.BrokerRepairKeys;
+import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
@@ -209,7 +209,7 @@ public record EffectiveConfig(int brokerId, StaticConfig staticConfig) {
                 image.configs(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId))),
                 image.configs(new ConfigResource(ConfigResource.Type.BROKER, "")),
                 staticConfig.values(),
-                image.repair().onByDefault() ? Map.of() : BrokerRepairKeys.DEFAULTS_OF_OLDER_CLUSTERS);
+                image.moves().onByDefault() ? Map.of() : BrokerMoveKeys.DEFAULTS_OF_OLDER_CLUSTERS);
     }
 
     private static @Nullable Object value(ConfigKey key, Map<String, String> ownValues, BrokerConfigLayers layers) {

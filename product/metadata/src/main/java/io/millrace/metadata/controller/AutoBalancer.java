@@ -9,7 +9,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.balance.BalancePlan.Move;
 import io.millrace.metadata.balance.Goal;
 import io.millrace.metadata.load.ClusterLoad;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveKind;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -83,15 +83,15 @@ final class AutoBalancer {
     Optional<MoveReplicas> next(ClusterImage image, boolean enabled, Optional<ClusterLoad> load, long now) {
         nextStep = now + periodNanos / STEPS_PER_PERIOD;
         seenVersion = image.version();
-        Health health = enabled && image.repair().runningRequests().isEmpty() ? health(image) : Health.BUSY;
+        Health health = enabled && image.moves().runningRequests().isEmpty() ? health(image) : Health.BUSY;
         if (isDisturbed(image, health)) {
             queue = new BalanceQueue(List.of());
             trafficUnevenSince = OptionalLong.empty();
             postponePlan(now + periodNanos);
         }
-        boolean isMoving = !queue.isEmpty() || image.repair().countMoves(MoveKind.BALANCE) > 0;
+        boolean isMoving = !queue.isEmpty() || image.moves().countMoves(MoveKind.BALANCE) > 0;
         if (isShedding) {
-            isShedding = queue.isNextForDisk() || image.repair().countMoves(MoveKind.BALANCE) > 0;
+            isShedding = queue.isNextForDisk() || image.moves().countMoves(MoveKind.BALANCE) > 0;
             postponePlan(now + SETTLE_NANOS);
         }
         if (load.isEmpty()) {
@@ -122,7 +122,7 @@ final class AutoBalancer {
         boolean hasEnded = wasDisturbed;
         wasDisturbed = health == Health.BUSY
                 || !active.containsAll(image.replicas().loads().keySet())
-                || active.stream().anyMatch(image.repair()::isInMaintenance);
+                || active.stream().anyMatch(image.moves()::isInMaintenance);
         return wasDisturbed || hasEnded || !brokers.equals(before);
     }
 
@@ -133,7 +133,7 @@ final class AutoBalancer {
             int index = 0;
             for (PartitionImage partition : topic.partitions()) {
                 if (partition.isReassigning()
-                        && image.repair()
+                        && image.moves()
                                 .move(topic.id(), index)
                                 .filter(move -> move.kind() == MoveKind.BALANCE)
                                 .isEmpty()) {

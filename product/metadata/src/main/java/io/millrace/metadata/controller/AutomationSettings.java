@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.config.keys.BrokerRepairKeys;
+import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import java.util.concurrent.TimeUnit;
 
@@ -16,8 +16,8 @@ public record AutomationSettings(boolean repair, long repairDelayNanos, boolean 
 
     public static AutomationSettings of(ConfigValues values) {
         return new AutomationSettings(
-                values.bool(BrokerRepairKeys.REPAIR_ENABLE),
-                TimeUnit.MILLISECONDS.toNanos(values.longValue(BrokerRepairKeys.REPAIR_DELAY_MS)),
-                values.bool(BrokerRepairKeys.BALANCE_ENABLE));
+                values.bool(BrokerMoveKeys.REPAIR_ENABLE),
+                TimeUnit.MILLISECONDS.toNanos(values.longValue(BrokerMoveKeys.REPAIR_DELAY_MS)),
+                values.bool(BrokerMoveKeys.BALANCE_ENABLE));
     }
 }

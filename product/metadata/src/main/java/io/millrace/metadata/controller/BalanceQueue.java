@@ -10,7 +10,7 @@ import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.load.ClusterLoad;
 import io.millrace.metadata.load.DiskSpace;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -131,8 +131,8 @@ final class BalanceQueue {
         private long bytes;
 
         Copies(ClusterImage image, ClusterLoad load) {
-            image.repair()
-                    .moves()
+            image.moves()
+                    .inProgress()
                     .forEach((topicId, moves) -> moves.keySet().forEach(index -> add(load.bytes(topicId, index))));
         }
 

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tasks of the active controller: handles heartbeats, fences brokers, elects preferred leaders and repairs replica sets. {@link #activate} and
+ * Tasks of the active controller: handles heartbeats, fences brokers, elects preferred leaders and moves replicas. {@link #activate} and
  * {@link #deactivate} follow the leadership of the metadata quorum. A timer calls {@link #tick} several times a session. Thread-safe; nothing blocks.
  */
 public final class ControllerTasks {
@@ -45,7 +45,7 @@ public final class ControllerTasks {
 
     private final BrokerLiveness liveness;
     private final LoadReports loads = new LoadReports();
-    private final ReplicaRepair repair;
+    private final MoveScheduler scheduler;
     private final Set<ChangeBrokerState> pendingFencing = new HashSet<>();
     private boolean active;
     private volatile long term;
@@ -60,7 +60,7 @@ public final class ControllerTasks {
      * @param electionNanos leader.imbalance.check.interval.seconds
      */
     public record Settings(
-            long sessionNanos, boolean electPreferred, long electionNanos, ReplicaRepair.Settings replicas) {}
+            long sessionNanos, boolean electPreferred, long electionNanos, MoveScheduler.Settings replicas) {}
 
     /** @param nanoTime a monotonic clock */
     public ControllerTasks(MetadataLog log, Settings settings, LongSupplier nanoTime) {
@@ -68,7 +68,7 @@ public final class ControllerTasks {
         this.settings = settings;
         this.nanoTime = nanoTime;
         liveness = new BrokerLiveness(settings.sessionNanos());
-        repair = new ReplicaRepair(settings.replicas());
+        scheduler = new MoveScheduler(settings.replicas());
     }
 
     /**
@@ -84,7 +84,7 @@ public final class ControllerTasks {
             term = newTerm;
             liveness.reset(log.image(), now);
             loads.clear();
-            repair.reset(now);
+            scheduler.reset(now);
             nextElection = now + settings.electionNanos();
         } finally {
             lock.unlock();
@@ -191,7 +191,7 @@ public final class ControllerTasks {
         return cause == null ? failure : cause;
     }
 
-    /** Fences brokers, elects preferred leaders and repairs replica sets where that is due. */
+    /** Fences brokers, elects preferred leaders and moves replicas where that is due. */
     public void tick() {
         for (ChangeBrokerState fencing : nextFencing()) {
             LOG.warn("Fencing broker {}: it has stopped, or its session has timed out", fencing.brokerId());
@@ -201,7 +201,7 @@ public final class ControllerTasks {
         if (isElectionDue()) {
             electPreferredLeaders();
         }
-        repair(nextRepairs());
+        submitMoves(nextMoves());
     }
 
     private List<ChangeBrokerState> nextFencing() {
@@ -249,7 +249,7 @@ public final class ControllerTasks {
         }
     }
 
-    private List<MetadataCommand> nextRepairs() {
+    private List<MetadataCommand> nextMoves() {
         lock.lock();
         try {
             if (!active || isReassignmentPending) {
@@ -257,7 +257,7 @@ public final class ControllerTasks {
             }
             ClusterImage image = log.image();
             long now = nanoTime.getAsLong();
-            List<MetadataCommand> next = repair.next(image, loads.complete(image, now), now);
+            List<MetadataCommand> next = scheduler.next(image, loads.complete(image, now), now);
             isReassignmentPending = !next.isEmpty();
             return next;
         } finally {
@@ -265,7 +265,7 @@ public final class ControllerTasks {
         }
     }
 
-    private void repair(List<MetadataCommand> commands) {
+    private void submitMoves(List<MetadataCommand> commands) {
         if (!commands.isEmpty()) {
             var _ = CompletableFuture.allOf(
                             commands.stream().map(this::submitLogged).toArray(CompletableFuture<?>[]::new))

@@ -35,7 +35,7 @@ public final class ImageBalance {
         for (BrokerRegistration broker : new TreeMap<>(image.brokers()).values()) {
             if (!broker.active()) {
                 remaining.add("broker " + broker.id() + " is not running");
-            } else if (image.repair().isInMaintenance(broker.id())) {
+            } else if (image.moves().isInMaintenance(broker.id())) {
                 remaining.add("broker " + broker.id() + " is in maintenance");
             } else if (!load.hasReport(broker.id())) {
                 remaining.add("broker " + broker.id() + " has not reported its load");

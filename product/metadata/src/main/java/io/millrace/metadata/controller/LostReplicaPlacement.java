@@ -17,7 +17,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Plans the replacement of replicas that are lost for good, as decided by {@link ReplicaRepair}. Pure. */
+/** Plans the replacement of replicas that are lost for good, as decided by {@link MoveScheduler}. Pure. */
 public final class LostReplicaPlacement {
     private final ClusterImage image;
     private final ClusterLoad load;

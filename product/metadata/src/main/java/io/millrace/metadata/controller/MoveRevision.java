@@ -6,8 +6,8 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveKind;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveKind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -41,7 +41,7 @@ final class MoveRevision {
      */
     static List<MoveReplicas> plan(ClusterImage image, boolean isRepairEnabled, Set<Unavailable> failed) {
         MoveRevision revision = new MoveRevision(image, isRepairEnabled, failed);
-        new TreeMap<>(image.repair().moves())
+        new TreeMap<>(image.moves().inProgress())
                 .forEach((topicId, ofTopic) ->
                         new TreeMap<>(ofTopic).forEach((index, move) -> revision.revise(topicId, index, move)));
         return revision.moves.entrySet().stream()
@@ -75,7 +75,7 @@ final class MoveRevision {
         List<Integer> replaced = without(move.original(), target);
         for (int copy : unfinished) {
             Optional<Unavailable> failure = Unavailable.ofReplica(image, partition, copy).stream()
-                    .filter(outage -> failed.contains(outage) || image.repair().isInMaintenance(copy))
+                    .filter(outage -> failed.contains(outage) || image.moves().isInMaintenance(copy))
                     .findFirst();
             if (failure.isPresent()) {
                 int position = target.indexOf(copy);

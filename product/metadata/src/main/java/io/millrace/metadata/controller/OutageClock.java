@@ -2,9 +2,9 @@ package io.millrace.metadata.controller;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.RecordOutages;
-import io.millrace.metadata.repair.Outage;
-import io.millrace.metadata.repair.Outage.Cause;
-import io.millrace.metadata.repair.Outage.State;
+import io.millrace.metadata.move.Outage;
+import io.millrace.metadata.move.Outage.Cause;
+import io.millrace.metadata.move.Outage.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +44,7 @@ final class OutageClock {
             return;
         }
         if (image.version() == 0) {
-            current.repair()
+            current.moves()
                     .outages()
                     .forEach(outage ->
                             elapsed.put(Unavailable.of(outage), TimeUnit.MILLISECONDS.toNanos(outage.elapsedMs())));
@@ -64,7 +64,7 @@ final class OutageClock {
         long absent = present.stream()
                 .filter(outage -> outage.cause() == Cause.ABSENT_BROKER
                         && image.brokers().containsKey(outage.brokerId())
-                        && !image.repair().isInMaintenance(outage.brokerId()))
+                        && !image.moves().isInMaintenance(outage.brokerId()))
                 .count();
         long running = image.brokers().values().stream()
                 .filter(broker -> !broker.fenced())
@@ -73,7 +73,7 @@ final class OutageClock {
     }
 
     private Optional<State> hold(Unavailable outage) {
-        if (image.repair().isInMaintenance(outage.brokerId())) {
+        if (image.moves().isInMaintenance(outage.brokerId())) {
             return Optional.of(State.MAINTENANCE);
         }
         return areTooManyAbsent ? Optional.of(State.TOO_MANY_ABSENT) : Optional.empty();
@@ -106,7 +106,7 @@ final class OutageClock {
                 outage.cause(),
                 Math.ceilDiv(nanos, 1_000_000),
                 hold(outage).orElse(due.getOrDefault(outage, State.DELAY)))));
-        List<Outage> recorded = image.repair().outages();
+        List<Outage> recorded = image.moves().outages();
         long intervalMs = TimeUnit.NANOSECONDS.toMillis(Math.min(delayNanos / 10, MAX_RECORDING_INTERVAL_NANOS));
         boolean isCurrent = outages.size() == recorded.size()
                 && IntStream.range(0, outages.size())

@@ -46,7 +46,7 @@ public final class PreferredLeaderElection {
         return partition.leader() != preferred
                 && partition.inSync().contains(preferred)
                 && !partition.isDamaged(preferred)
-                && !image.repair().isInMaintenance(preferred)
+                && !image.moves().isInMaintenance(preferred)
                 && !FullDisks.isMarked(image, preferred)
                 && broker != null
                 && broker.active();

@@ -24,7 +24,7 @@ final class ReplicaLayout {
     static boolean acceptsReplicas(ClusterImage image, BrokerRegistration broker) {
         return broker.active()
                 && !CordonedLogDirs.coverAll(image, broker)
-                && image.repair().acceptsMoves(broker.id());
+                && image.moves().acceptsMoves(broker.id());
     }
 
     /** @param excluded ids of brokers that get no replicas, in addition to those that do not accept any */

@@ -10,8 +10,8 @@ import io.millrace.metadata.MetadataCommand.AdvanceMoves;
 import io.millrace.metadata.MetadataCommand.EndMoves;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.command.MoveRequestCommands;
-import io.millrace.metadata.repair.MovePlan.Step;
-import io.millrace.metadata.repair.MoveRequest;
+import io.millrace.metadata.move.MovePlan.Step;
+import io.millrace.metadata.move.MoveRequest;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -39,8 +39,8 @@ final class RequestedMoves {
         if (!activeBrokers.equals(before)) {
             brokersChanged = now;
         }
-        boolean awaitsRestart = now - brokersChanged < ReplicaRepair.TARGET_TIMEOUT_NANOS;
-        return image.repair().runningRequests().stream()
+        boolean awaitsRestart = now - brokersChanged < MoveScheduler.TARGET_TIMEOUT_NANOS;
+        return image.moves().runningRequests().stream()
                 .flatMap(request -> next(image, request, awaitsRestart))
                 .toList();
     }

@@ -48,7 +48,7 @@ class ControllerTasksTest {
         log = LocalMetadataLog.open(directory);
         tasks = new ControllerTasks(
                 log,
-                new ControllerTasks.Settings(SESSION, true, 5 * SESSION, ReplicaRepair.Settings.DISABLED),
+                new ControllerTasks.Settings(SESSION, true, 5 * SESSION, MoveScheduler.Settings.DISABLED),
                 clock::get);
         log.submit(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST)).join();
         for (int id = 0; id < 2; id++) {
@@ -161,7 +161,7 @@ class ControllerTasksTest {
                         SESSION,
                         false,
                         SESSION,
-                        new ReplicaRepair.Settings(true, new Factors(3, 3), -1, _ -> AutomationSettings.OFF)),
+                        new MoveScheduler.Settings(true, new Factors(3, 3), -1, _ -> AutomationSettings.OFF)),
                 clock::get);
         tasks.activate(1);
         heartbeat(0);

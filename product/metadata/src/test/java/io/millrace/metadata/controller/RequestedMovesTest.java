@@ -14,11 +14,11 @@ import io.millrace.metadata.MetadataCommand.RequestMoves;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.command.MoveRequestCommands;
 import io.millrace.metadata.config.PinnedReplicas;
-import io.millrace.metadata.repair.MovePlan;
-import io.millrace.metadata.repair.MovePlan.Step;
-import io.millrace.metadata.repair.MoveRequest;
-import io.millrace.metadata.repair.MoveRequest.Progress;
-import io.millrace.metadata.repair.MoveRequest.State;
+import io.millrace.metadata.move.MovePlan;
+import io.millrace.metadata.move.MovePlan.Step;
+import io.millrace.metadata.move.MoveRequest;
+import io.millrace.metadata.move.MoveRequest.Progress;
+import io.millrace.metadata.move.MoveRequest.State;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -32,7 +32,7 @@ class RequestedMovesTest {
     private static final List<Integer> FROM = List.of(1, 2, 0);
     private static final List<Integer> TO = List.of(3, 1, 2);
 
-    private final RepairedCluster cluster = new RepairedCluster(5, List.of(FROM, FROM, FROM));
+    private final ScheduledCluster cluster = new ScheduledCluster(5, List.of(FROM, FROM, FROM));
 
     private void request(int atOnce, int... partitions) {
         cluster.isRepairEnabled = false;
@@ -44,7 +44,7 @@ class RequestedMovesTest {
     }
 
     private MoveRequest stored() {
-        return Objects.requireNonNull(cluster.image.repair().requests().get(0));
+        return Objects.requireNonNull(cluster.image.moves().requests().get(0));
     }
 
     private void finish(int... partitions) {

@@ -57,7 +57,7 @@ public final class BrokerMetrics {
                 new RequestMetrics(network.requestStats()),
                 new ReplicationMetrics(metadata, replicas),
                 leadership,
-                new RepairMetrics(metadata),
+                new MoveMetrics(metadata),
                 new TieringMetrics(activity.tiering()),
                 new QuorumMetrics(health, quorum),
                 new ListenerMetrics(network),

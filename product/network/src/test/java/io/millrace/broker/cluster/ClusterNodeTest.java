@@ -21,7 +21,7 @@ import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.controller.ControllerTasks;
-import io.millrace.metadata.controller.ReplicaRepair;
+import io.millrace.metadata.controller.MoveScheduler;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisSettings;
@@ -91,7 +91,7 @@ class ClusterNodeTest {
                 true,
                 100,
                 true,
-                new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE, ReplicaRepair.Settings.DISABLED),
+                new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE, MoveScheduler.Settings.DISABLED),
                 RatisSettings.Timing.DEFAULTS);
     }
 

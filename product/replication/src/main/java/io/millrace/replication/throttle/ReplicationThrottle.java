@@ -2,9 +2,9 @@ package io.millrace.replication.throttle;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.MovePlan;
-import io.millrace.metadata.repair.RepairImage;
+import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.MovePlan;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import java.util.Map;
@@ -29,7 +29,7 @@ public final class ReplicationThrottle {
     private final ByteRate fetched = new ByteRate();
     private final ByteRate added = new ByteRate();
     private final ByteRate automatic = new ByteRate();
-    private volatile RepairImage repair = RepairImage.EMPTY;
+    private volatile MoveImage repair = MoveImage.EMPTY;
     private volatile long requestedRate = MovePlan.DEFAULT_RATE;
     private long leaderRate = Long.MAX_VALUE;
     private long followerRate = Long.MAX_VALUE;
@@ -55,7 +55,7 @@ public final class ReplicationThrottle {
     }
 
     public void changed(ClusterImage image, ImageDelta delta) {
-        repair = image.repair();
+        repair = image.moves();
         long lowest = repair.runningRequests().stream()
                 .mapToLong(request -> request.plan().bytesPerSecond())
                 .reduce(MovePlan.DEFAULT_RATE, Math::min);

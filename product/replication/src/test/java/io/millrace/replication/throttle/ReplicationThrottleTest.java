@@ -7,11 +7,11 @@ import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.PartitionImage.Recovery;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.MovePlan;
-import io.millrace.metadata.repair.MoveRequest;
-import io.millrace.metadata.repair.RepairImage;
+import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.MovePlan;
+import io.millrace.metadata.move.MoveRequest;
 import io.millrace.replication.ModelLog;
 import io.millrace.replication.VirtualTime;
 import io.millrace.replication.follower.SingleLogStore;
@@ -70,9 +70,8 @@ class ReplicationThrottleTest {
         throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 1_000);
         assertThat(throttle.atFollower(added)).as("the reassignment of a user").isNull();
 
-        RepairImage repair =
-                RepairImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(MoveKind.REPAIR, List.of(1)));
-        throttle.changed(ClusterImage.EMPTY.withRepair(repair), ImageDelta.EMPTY);
+        MoveImage repair = MoveImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(MoveKind.REPAIR, List.of(1)));
+        throttle.changed(ClusterImage.EMPTY.withMoves(repair), ImageDelta.EMPTY);
         assertThat(throttle.atFollower(added)).isNotNull().matches(throttle::countsOnlyBacklog);
         assertThat(throttle.atFollower(partition(List.of(1, 2), adding))).isNull();
 
@@ -85,18 +84,18 @@ class ReplicationThrottleTest {
         ReplicationThrottle throttle = new ReplicationThrottle();
         Partition added = partition(List.of(1), new Reassignment(List.of(2), List.of()));
         throttle.limit(Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, 1_000);
-        RepairImage repair =
-                RepairImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(MoveKind.REQUESTED, List.of(1)));
+        MoveImage repair =
+                MoveImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(MoveKind.REQUESTED, List.of(1)));
         var request = new MoveRequest(1, new MovePlan(1, 1, 5_000, List.of()), 0, Optional.empty());
 
-        throttle.changed(ClusterImage.EMPTY.withRepair(repair.withRequest(request)), ImageDelta.EMPTY);
+        throttle.changed(ClusterImage.EMPTY.withMoves(repair.withRequest(request)), ImageDelta.EMPTY);
         assertThat(throttle.isThrottledAtLeader(added, 2)).isTrue();
         for (var rate : List.of(throttle.sent(), Objects.requireNonNull(throttle.atFollower(added)))) {
             rate.take(5_000, 0);
             assertThat(rate.waitNanos(0)).isEqualTo(TimeUnit.SECONDS.toNanos(1));
         }
 
-        throttle.changed(ClusterImage.EMPTY.withRepair(repair), ImageDelta.EMPTY);
+        throttle.changed(ClusterImage.EMPTY.withMoves(repair), ImageDelta.EMPTY);
         assertThat(throttle.isThrottledAtLeader(added, 2)).isFalse();
         assertThat(throttle.atFollower(added)).isNotNull().matches(throttle::countsOnlyBacklog);
     }
@@ -139,8 +138,8 @@ class ReplicationThrottleTest {
     @EnumSource
     void onlyBalancingGivesWay(MoveKind kind) {
         ReplicationThrottle throttle = new ReplicationThrottle();
-        RepairImage repair = RepairImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(kind, List.of(1)));
-        throttle.changed(ClusterImage.EMPTY.withRepair(repair), ImageDelta.EMPTY);
+        MoveImage repair = MoveImage.EMPTY.withMove(new Uuid(1, 1), 0, new AutomaticMove(kind, List.of(1)));
+        throttle.changed(ClusterImage.EMPTY.withMoves(repair), ImageDelta.EMPTY);
 
         assertThat(throttle.givesWay(partition(List.of(1), new Reassignment(List.of(2), List.of()))))
                 .isEqualTo(kind == MoveKind.BALANCE);

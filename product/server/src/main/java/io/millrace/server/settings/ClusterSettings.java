@@ -11,7 +11,7 @@ import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
-import io.millrace.metadata.controller.ReplicaRepair;
+import io.millrace.metadata.controller.MoveScheduler;
 import io.millrace.metadata.ratis.RatisSettings;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,11 +51,11 @@ public final class ClusterSettings {
                 TimeUnit.MILLISECONDS.toNanos(Math.max(1, values.intValue(BrokerConfigs.BROKER_SESSION_TIMEOUT_MS))),
                 values.bool(BrokerConfigs.AUTO_LEADER_REBALANCE_ENABLE),
                 TimeUnit.SECONDS.toNanos(values.longValue(BrokerConfigs.LEADER_IMBALANCE_CHECK_INTERVAL_SECONDS)),
-                replicaRepair(config, values));
+                moves(config, values));
     }
 
-    private static ReplicaRepair.Settings replicaRepair(StaticConfig config, ConfigValues values) {
-        return new ReplicaRepair.Settings(
+    private static MoveScheduler.Settings moves(StaticConfig config, ConfigValues values) {
+        return new MoveScheduler.Settings(
                 values.bool(BrokerConfigs.AUTO_REPLICATION_ENABLE),
                 new Factors(
                         values.intValue(BrokerConfigs.DEFAULT_REPLICATION_FACTOR),

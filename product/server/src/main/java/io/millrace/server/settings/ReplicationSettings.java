@@ -1,7 +1,7 @@
 package io.millrace.server.settings;
 
 import io.millrace.metadata.config.keys.BrokerConfigs;
-import io.millrace.metadata.config.keys.BrokerRepairKeys;
+import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.config.keys.BrokerReplicationKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.replication.follower.ReplicationConfig;
@@ -61,7 +61,7 @@ public final class ReplicationSettings {
                     values.longValue(BrokerReplicationKeys.LEADER_THROTTLED_RATE),
                     values.longValue(BrokerReplicationKeys.FOLLOWER_THROTTLED_RATE),
                     values.longValue(BrokerReplicationKeys.ADDED_REPLICA_RATE),
-                    values.longValue(BrokerRepairKeys.MOVE_RATE),
+                    values.longValue(BrokerMoveKeys.MOVE_RATE),
                     values.longValue(BrokerConfigs.REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND));
         }
     }

@@ -19,7 +19,7 @@ import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
-import io.millrace.metadata.controller.ReplicaRepair;
+import io.millrace.metadata.controller.MoveScheduler;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.load.LoadReport.PartitionId;
 import io.millrace.metadata.load.LoadReport.Replica;
@@ -61,7 +61,7 @@ public final class Broker {
 
     private static final long SHUTDOWN_TIMEOUT_NANOS = 8 * Timeline.SECONDS;
 
-    private static final ReplicaRepair.Settings REPAIR = new ReplicaRepair.Settings(
+    private static final MoveScheduler.Settings REPAIR = new MoveScheduler.Settings(
             false,
             new Factors(3, 3),
             -1,

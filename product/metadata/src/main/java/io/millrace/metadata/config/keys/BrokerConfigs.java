@@ -101,7 +101,7 @@ public final class BrokerConfigs {
                             BrokerBearerTokenKeys.bearerTokens(),
                             BrokerDelegationTokenKeys.delegationTokens(),
                             BrokerClusterKeys.cluster(),
-                            BrokerRepairKeys.automaticMoves(),
+                            BrokerMoveKeys.automaticMoves(),
                             BrokerVerifyKeys.backgroundCheck(),
                             BrokerLogKeys.topics(),
                             BrokerLogKeys.replicas(),

@@ -7,14 +7,14 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.controller.AutomationSettings;
-import io.millrace.metadata.repair.Outage;
-import io.millrace.metadata.repair.RepairImage;
+import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.move.Outage;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
 
-class RepairRowTest {
+class OutageRowTest {
     private static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(15);
 
     private static ClusterImage created(int level) {
@@ -24,20 +24,20 @@ class RepairRowTest {
 
     @Test
     void suggestsWhatAnExistingClusterHasNotTurnedOn() {
-        assertThat(RepairRow.of(created(FeatureLevel.ACCESS), AutomationSettings.OFF))
-                .extracting(RepairRow::action)
+        assertThat(OutageRow.of(created(FeatureLevel.ACCESS), AutomationSettings.OFF))
+                .extracting(OutageRow::action)
                 .singleElement()
                 .asString()
                 .contains("cluster upgrade --execute", "config set auto.repair.enable=true auto.balance.enable=true");
 
-        ClusterImage raised = created(FeatureLevel.SELF_REPAIR).withRepair(RepairImage.EMPTY);
-        assertThat(RepairRow.of(raised, new AutomationSettings(true, DELAY_NANOS, false))
+        ClusterImage raised = created(FeatureLevel.SELF_REPAIR).withMoves(MoveImage.EMPTY);
+        assertThat(OutageRow.of(raised, new AutomationSettings(true, DELAY_NANOS, false))
                         .getFirst()
                         .action())
                 .endsWith("run 'millrace config set auto.balance.enable=true'.");
-        assertThat(RepairRow.of(raised, new AutomationSettings(true, DELAY_NANOS, true)))
+        assertThat(OutageRow.of(raised, new AutomationSettings(true, DELAY_NANOS, true)))
                 .isEmpty();
-        assertThat(RepairRow.of(created(FeatureLevel.SELF_REPAIR), AutomationSettings.OFF))
+        assertThat(OutageRow.of(created(FeatureLevel.SELF_REPAIR), AutomationSettings.OFF))
                 .as("turned off in a new cluster")
                 .isEmpty();
     }
@@ -47,10 +47,9 @@ class RepairRowTest {
         List<Outage> outages = List.of(
                 new Outage(3, Outage.Cause.ABSENT_BROKER, 200_000, Outage.State.DELAY),
                 new Outage(4, Outage.Cause.FAILED_DISK, 900_000, Outage.State.NO_SPACE));
-        ClusterImage image =
-                created(FeatureLevel.SELF_REPAIR).withRepair(RepairImage.OF_NEW_CLUSTER.withOutages(outages));
-        assertThat(RepairRow.of(image, new AutomationSettings(true, DELAY_NANOS, true)))
-                .extracting(RepairRow::finding)
+        ClusterImage image = created(FeatureLevel.SELF_REPAIR).withMoves(MoveImage.OF_NEW_CLUSTER.withOutages(outages));
+        assertThat(OutageRow.of(image, new AutomationSettings(true, DELAY_NANOS, true)))
+                .extracting(OutageRow::finding)
                 .containsExactly(
                         "The replicas of the absent broker 3 will be rebuilt within 12 min, unless they return",
                         "The replicas on the failed disk of broker 4 cannot be rebuilt, because no other broker has the space");

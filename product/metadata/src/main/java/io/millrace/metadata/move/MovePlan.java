@@ -1,4 +1,4 @@
-package io.millrace.metadata.repair;
+package io.millrace.metadata.move;
 
 import java.util.List;
 import java.util.stream.Gatherers;

@@ -1,10 +1,10 @@
-package io.millrace.metadata.repair;
+package io.millrace.metadata.move;
 
 import java.util.Locale;
 
 /** The purpose of an automatic move. */
 public enum MoveKind {
-    /** Replaces the replicas of an absent broker or a failed log directory. */
+    /** Replaces the replicas of an absent broker or a failed log directory ({@code auto.repair.enable}). */
     REPAIR,
     /** Adds replicas that are missing because the cluster was smaller. */
     GROWTH,

@@ -1,6 +1,6 @@
 package io.millrace.metadata.controller;
 
-import static io.millrace.metadata.controller.RepairedCluster.DELAY_SECONDS;
+import static io.millrace.metadata.controller.ScheduledCluster.DELAY_SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.BrokerRegistration;
@@ -26,8 +26,8 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.Outage.State;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.Outage.State;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -41,10 +41,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The controller's repair of lost replicas, its automatic moves, and maintenance. */
-class AutomaticRepairTest {
+class ReplicaRebuildTest {
     private static final List<List<Integer>> ONE_PARTITION = List.of(List.of(0, 1, 2));
 
-    private RepairedCluster cluster = new RepairedCluster(7, ONE_PARTITION);
+    private ScheduledCluster cluster = new ScheduledCluster(7, ONE_PARTITION);
 
     private List<Integer> target() {
         return cluster.partition(0).targetReplicas();
@@ -65,12 +65,12 @@ class AutomaticRepairTest {
         cluster.run(1);
         assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 5, 2);
         assertThat(cluster.states()).containsExactly(State.COPYING);
-        assertThat(cluster.image.repair().latestBatch().orElseThrow().reason()).contains("broker 2 is absent");
+        assertThat(cluster.image.moves().latestBatch().orElseThrow().reason()).contains("broker 2 is absent");
 
         cluster.catchUp(0);
         cluster.run(1);
         assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 5);
-        assertThat(cluster.image.repair().moves()).isEmpty();
+        assertThat(cluster.image.moves().inProgress()).isEmpty();
         assertThat(cluster.states()).isEmpty();
         assertThat(cluster.image.configs())
                 .as("marks of explicit replicas")
@@ -144,7 +144,7 @@ class AutomaticRepairTest {
         cluster.start(2);
         cluster.run(2);
         assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 2);
-        assertThat(cluster.image.repair().moves()).isEmpty();
+        assertThat(cluster.image.moves().inProgress()).isEmpty();
         assertThat(cluster.batches.getLast().reason()).contains("broker 2 are available again");
     }
 
@@ -169,7 +169,7 @@ class AutomaticRepairTest {
     @ParameterizedTest
     @CsvSource({"4, 1, true", "12, 2, true", "12, 3, true", "12, 4, false", "5, 2, false", "6, 2, false"})
     void holdsRepairsWhileAThirdOfTheBrokersIsAbsent(int brokers, int absent, boolean repairs) {
-        cluster = new RepairedCluster(
+        cluster = new ScheduledCluster(
                 brokers,
                 IntStream.range(0, absent)
                         .mapToObj(id -> List.of(id, brokers - 1))
@@ -182,7 +182,7 @@ class AutomaticRepairTest {
 
     @Test
     void waitsForBrokersThatReturnOneByOneAfterANetworkFault() {
-        cluster = new RepairedCluster(5, ONE_PARTITION);
+        cluster = new ScheduledCluster(5, ONE_PARTITION);
         cluster.stop(1, 2);
         cluster.passDelay();
         cluster.start(1);
@@ -194,7 +194,7 @@ class AutomaticRepairTest {
 
     @Test
     void copiesTheMostEndangeredPartitionsFirstInFewBatches() {
-        cluster = new RepairedCluster(7, Collections.nCopies(102, List.of(0, 1, 2)));
+        cluster = new ScheduledCluster(7, Collections.nCopies(102, List.of(0, 1, 2)));
         cluster.apply(new AlterReassignments(List.of(new ReplicaTarget("t", 100, List.of(0, 2))), true));
         loseBroker(2);
         assertThat(cluster.batches).hasSize(1);
@@ -214,7 +214,7 @@ class AutomaticRepairTest {
 
     @Test
     void copiesOnlyToBrokersWithSpace() {
-        cluster = new RepairedCluster(5, List.of(List.of(0, 1, 2), List.of(0, 1, 2)));
+        cluster = new ScheduledCluster(5, List.of(List.of(0, 1, 2), List.of(0, 1, 2)));
         cluster.hasLoadReports = false;
         loseBroker(2);
         assertThat(cluster.states()).containsExactly(State.NO_LOAD_REPORTS);
@@ -224,7 +224,7 @@ class AutomaticRepairTest {
         cluster.run(1);
         assertThat(cluster.states()).containsExactly(State.NO_SPACE);
 
-        cluster.usableBytes.put(4, 6 * RepairedCluster.PARTITION_BYTES);
+        cluster.usableBytes.put(4, 6 * ScheduledCluster.PARTITION_BYTES);
         cluster.run(30);
         assertThat(target()).containsExactly(0, 1, 4);
         assertThat(cluster.partition(1).isReassigning())
@@ -234,7 +234,7 @@ class AutomaticRepairTest {
 
     @Test
     void rebuildsOnlyTheReplicasOfAFailedDisk() {
-        cluster = new RepairedCluster(4, List.of(List.of(0, 1, 2), List.of(0, 1, 2)));
+        cluster = new ScheduledCluster(4, List.of(List.of(0, 1, 2), List.of(0, 1, 2)));
         cluster.failDisk(2, 0);
         cluster.passDelay();
         assertThat(target()).containsExactly(0, 1, 3);
@@ -248,7 +248,7 @@ class AutomaticRepairTest {
 
     @Test
     void copiesNothingToABrokerWithAFailedDiskUntilItRestarts() {
-        cluster = new RepairedCluster(4, ONE_PARTITION);
+        cluster = new ScheduledCluster(4, ONE_PARTITION);
         BrokerRegistration intact =
                 Objects.requireNonNull(cluster.image.brokers().get(3));
         cluster.failDisk(3, 0);
@@ -261,12 +261,12 @@ class AutomaticRepairTest {
 
     @Test
     void keepsReplicasThatCannotBeRebuilt() {
-        cluster = new RepairedCluster(3, ONE_PARTITION);
+        cluster = new ScheduledCluster(3, ONE_PARTITION);
         loseBroker(2);
         assertThat(cluster.states()).containsExactly(State.NO_BROKER);
         assertThat(cluster.batches).isEmpty();
 
-        cluster = new RepairedCluster(4, List.of(List.of(2)));
+        cluster = new ScheduledCluster(4, List.of(List.of(2)));
         loseBroker(2);
         assertThat(cluster.states()).containsExactly(State.NO_LEADER);
         assertThat(cluster.batches).isEmpty();
@@ -274,7 +274,7 @@ class AutomaticRepairTest {
 
     @Test
     void keepsTheLastCompleteCopyIfTheSourceDiesDuringTheRepair() {
-        cluster = new RepairedCluster(7, List.of(List.of(0, 2)));
+        cluster = new ScheduledCluster(7, List.of(List.of(0, 2)));
         loseBroker(2);
         loseBroker(0);
         cluster.passDelay();
@@ -330,7 +330,7 @@ class AutomaticRepairTest {
 
     @Test
     void replacesLostReplicasAfterTheTimeOfTheOlderKey() {
-        cluster = new RepairedCluster(4, ONE_PARTITION, false, 5);
+        cluster = new ScheduledCluster(4, ONE_PARTITION, false, 5);
         cluster.isRepairEnabled = false;
         cluster.stop(2);
         cluster.run(7);
@@ -340,9 +340,9 @@ class AutomaticRepairTest {
 
     @Test
     void addsMissingReplicasAsAutomaticMovesWithoutMakingThemExplicit() {
-        cluster = new RepairedCluster(3, List.of(List.of(0)), true, -1);
+        cluster = new ScheduledCluster(3, List.of(List.of(0)), true, -1);
         cluster.run(1);
-        assertThat(cluster.image.repair().countMoves(MoveKind.GROWTH)).isOne();
+        assertThat(cluster.image.moves().countMoves(MoveKind.GROWTH)).isOne();
         loseBroker(2);
         assertThat(target()).containsExactlyInAnyOrder(0, 1);
         cluster.catchUp(0);
@@ -353,7 +353,7 @@ class AutomaticRepairTest {
 
     @Test
     void maintenanceMovesLeadersAwayUnlessNoOtherReplicaCanLead() {
-        cluster = new RepairedCluster(3, List.of(List.of(0, 1), List.of(0, 2)));
+        cluster = new ScheduledCluster(3, List.of(List.of(0, 1), List.of(0, 2)));
         cluster.stop(2);
         cluster.apply(new SetMaintenance(0, true, 0));
         assertThat(cluster.partitions()).extracting(PartitionImage::leader).containsExactly(1, 0);

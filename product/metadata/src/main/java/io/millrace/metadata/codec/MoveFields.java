@@ -3,16 +3,16 @@ package io.millrace.metadata.codec;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveBatch;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.MovePlan;
-import io.millrace.metadata.repair.MovePlan.Step;
-import io.millrace.metadata.repair.MoveRequest;
-import io.millrace.metadata.repair.MoveRequest.Progress;
-import io.millrace.metadata.repair.MoveRequest.State;
-import io.millrace.metadata.repair.Outage;
-import io.millrace.metadata.repair.RepairImage;
+import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveImage.MoveBatch;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.MovePlan;
+import io.millrace.metadata.move.MovePlan.Step;
+import io.millrace.metadata.move.MoveRequest;
+import io.millrace.metadata.move.MoveRequest.Progress;
+import io.millrace.metadata.move.MoveRequest.State;
+import io.millrace.metadata.move.Outage;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -23,7 +23,7 @@ import org.pcollections.HashTreePSet;
 import org.pcollections.PMap;
 
 /** Writes and reads automatic moves, outages and maintenance, as {@link ImageFormatV5}, {@link ImageFormatV7} and {@link CommandFormatV1} define them. */
-final class RepairFields {
+final class MoveFields {
     // A constant is stored as its index in these lists, so new ones go last.
     private static final List<MoveKind> KINDS =
             List.of(MoveKind.REPAIR, MoveKind.GROWTH, MoveKind.BALANCE, MoveKind.REQUESTED);
@@ -39,7 +39,7 @@ final class RepairFields {
             Outage.State.USER_REASSIGNMENT,
             Outage.State.NO_LOAD_REPORTS);
 
-    private RepairFields() {}
+    private MoveFields() {}
 
     static void write(MetadataWriter out, MoveReplicas command) {
         out.int8(KINDS.indexOf(command.kind()))
@@ -84,18 +84,18 @@ final class RepairFields {
                 () -> new Outage(in.int32(), constant(in, CAUSES), in.int64(), constant(in, STATES)));
     }
 
-    static void write(MetadataWriter out, RepairImage repair) {
-        out.bool(repair.onByDefault());
-        out.map(repair.moves(), (id, moves) -> writeMoves(out.uuid(id), moves));
+    static void write(MetadataWriter out, MoveImage image) {
+        out.bool(image.onByDefault());
+        out.map(image.inProgress(), (id, moves) -> writeMoves(out.uuid(id), moves));
         out.list(
-                repair.latestBatch().stream().toList(),
+                image.latestBatch().stream().toList(),
                 batch -> out.int64(batch.version())
                         .int8(KINDS.indexOf(batch.kind()))
                         .string(batch.reason())
                         .int32(batch.partitions()));
-        writeOutages(out, repair.outages());
-        out.map(repair.maintenance(), (id, sinceMs) -> out.int32(id).int64(sinceMs));
-        out.ints(repair.withFailedDisk().stream().sorted().toList());
+        writeOutages(out, image.outages());
+        out.map(image.maintenance(), (id, sinceMs) -> out.int32(id).int64(sinceMs));
+        out.ints(image.withFailedDisk().stream().sorted().toList());
     }
 
     private static void writeMoves(MetadataWriter out, Map<Integer, AutomaticMove> moves) {
@@ -105,7 +105,7 @@ final class RepairFields {
                         out.int32(partition).int8(KINDS.indexOf(move.kind())).ints(move.original()));
     }
 
-    static RepairImage repair(MetadataReader in) {
+    static MoveImage image(MetadataReader in) {
         boolean onByDefault = in.bool();
         PMap<Uuid, PMap<Integer, AutomaticMove>> moves =
                 in.map(ImageFormatV5.MIN_TOPIC_MOVES_BYTES, in::uuid, () -> moves(in));
@@ -114,7 +114,7 @@ final class RepairFields {
                 () -> new MoveBatch(in.int64(), constant(in, KINDS), in.string(), in.int32()));
         List<Outage> outages = outages(in);
         PMap<Integer, Long> maintenance = in.map(ImageFormatV5.MAINTENANCE_BYTES, in::int32, in::int64);
-        return new RepairImage(
+        return new MoveImage(
                 onByDefault,
                 moves,
                 batches.stream().findFirst(),

@@ -1,9 +1,9 @@
-package io.millrace.metadata.repair;
+package io.millrace.metadata.move;
 
 import java.util.Locale;
 
 /**
- * Replicas of one broker that are unavailable, and the state of their repair.
+ * Replicas of one broker that are unavailable, and the state of their replacement.
  *
  * @param elapsedMs time for which controllers have seen the outage. It is a duration, so that it does not depend on the clocks of
  *     brokers, and does not include the time in which the whole cluster was down
@@ -17,7 +17,7 @@ public record Outage(int brokerId, Cause cause, long elapsedMs, State state) {
         FAILED_DISK
     }
 
-    /** The state of the repair: copying, or the reason why it waits. */
+    /** The state of the replacement: copying, or the reason why it waits. */
     public enum State {
         /** auto.repair.delay.ms has not passed. */
         DELAY,

@@ -1,18 +1,18 @@
 package io.millrace.monitoring.metrics;
 
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.Outage;
-import io.millrace.metadata.repair.RepairImage;
+import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.Outage;
 
 /** Automatic moves, repairs and maintenance of the whole cluster. All brokers report the same values. */
-record RepairMetrics(MetadataLog metadata) implements MetricsSource {
+record MoveMetrics(MetadataLog metadata) implements MetricsSource {
     @Override
     public void addTo(MetricFamilies metrics) {
-        RepairImage repair = metadata.image().repair();
+        MoveImage moves = metadata.image().moves();
         metrics.gauge("millrace_automatic_moves", "Partitions of the cluster that the controller is moving.");
         for (MoveKind kind : MoveKind.values()) {
-            metrics.sample("kind", kind.label(), repair.countMoves(kind));
+            metrics.sample("kind", kind.label(), moves.countMoves(kind));
         }
         metrics.gauge(
                 "millrace_repairs",
@@ -21,11 +21,11 @@ record RepairMetrics(MetadataLog metadata) implements MetricsSource {
             metrics.sample(
                     "state",
                     state.label(),
-                    repair.outages().stream()
+                    moves.outages().stream()
                             .filter(outage -> outage.state() == state)
                             .count());
         }
         metrics.gauge("millrace_brokers_in_maintenance", "Brokers of the cluster that are in maintenance.")
-                .sample(repair.maintenance().size());
+                .sample(moves.maintenance().size());
     }
 }

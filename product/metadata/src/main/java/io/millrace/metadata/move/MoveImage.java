@@ -1,4 +1,4 @@
-package io.millrace.metadata.repair;
+package io.millrace.metadata.move;
 
 import java.util.Comparator;
 import java.util.List;
@@ -13,22 +13,22 @@ import org.pcollections.PSet;
  * Automatic moves, outages and maintenance in the cluster image. Empty below feature level 7. Immutable.
  *
  * @param onByDefault whether the cluster was created at level 7 or later, which makes automatic repair and balancing the default
- * @param moves the automatic moves in progress, by topic id and partition
+ * @param inProgress the automatic moves in progress, by topic id and partition
  * @param latestBatch the last change of automatic moves, from which brokers learn its reason
  * @param outages as the controller has last recorded them
  * @param maintenance start of the maintenance in milliseconds since the epoch, by broker id
  * @param withFailedDisk ids of brokers that have reported a failed log directory since their start
  * @param requests the latest request for each {@link MovePlan#broker}
  */
-public record RepairImage(
+public record MoveImage(
         boolean onByDefault,
-        PMap<Uuid, PMap<Integer, AutomaticMove>> moves,
+        PMap<Uuid, PMap<Integer, AutomaticMove>> inProgress,
         Optional<MoveBatch> latestBatch,
         List<Outage> outages,
         PMap<Integer, Long> maintenance,
         PSet<Integer> withFailedDisk,
         PMap<Integer, MoveRequest> requests) {
-    public static final RepairImage EMPTY = new RepairImage(
+    public static final MoveImage EMPTY = new MoveImage(
             false,
             HashTreePMap.empty(),
             Optional.empty(),
@@ -37,7 +37,7 @@ public record RepairImage(
             HashTreePSet.empty(),
             HashTreePMap.empty());
 
-    public static final RepairImage OF_NEW_CLUSTER = new RepairImage(
+    public static final MoveImage OF_NEW_CLUSTER = new MoveImage(
             true,
             HashTreePMap.empty(),
             Optional.empty(),
@@ -46,7 +46,26 @@ public record RepairImage(
             HashTreePSet.empty(),
             HashTreePMap.empty());
 
-    public RepairImage {
+    /**
+     * A reassignment in progress that the controller has started by itself, or for a {@link MoveRequest}.
+     *
+     * @param original the replicas before the move, preferred leader first. A move back to them cancels it
+     */
+    public record AutomaticMove(MoveKind kind, List<Integer> original) {
+        public AutomaticMove {
+            original = List.copyOf(original);
+        }
+    }
+
+    /**
+     * The automatic moves that one command has started, changed or cancelled.
+     *
+     * @param version of the image with that command
+     * @param partitions number of partitions whose replicas the command has changed
+     */
+    public record MoveBatch(long version, MoveKind kind, String reason, int partitions) {}
+
+    public MoveImage {
         outages = List.copyOf(outages);
     }
 
@@ -56,12 +75,12 @@ public record RepairImage(
     }
 
     private PMap<Integer, AutomaticMove> movesOf(Uuid topicId) {
-        return moves.getOrDefault(topicId, HashTreePMap.empty());
+        return inProgress.getOrDefault(topicId, HashTreePMap.empty());
     }
 
     /** The number of automatic moves of a kind that are in progress. */
     public long countMoves(MoveKind kind) {
-        return moves.values().stream()
+        return inProgress.values().stream()
                 .flatMap(topic -> topic.values().stream())
                 .filter(move -> move.kind() == kind)
                 .count();
@@ -76,29 +95,29 @@ public record RepairImage(
         return !isInMaintenance(brokerId) && !withFailedDisk.contains(brokerId);
     }
 
-    public RepairImage withDisk(int brokerId, boolean hasFailed) {
+    public MoveImage withDisk(int brokerId, boolean hasFailed) {
         PSet<Integer> brokers = hasFailed ? withFailedDisk.plus(brokerId) : withFailedDisk.minus(brokerId);
-        return new RepairImage(onByDefault, moves, latestBatch, outages, maintenance, brokers, requests);
+        return new MoveImage(onByDefault, inProgress, latestBatch, outages, maintenance, brokers, requests);
     }
 
-    public RepairImage withMove(Uuid topicId, int partition, AutomaticMove move) {
-        return withMoves(moves.plus(topicId, movesOf(topicId).plus(partition, move)));
+    public MoveImage withMove(Uuid topicId, int partition, AutomaticMove move) {
+        return withInProgress(inProgress.plus(topicId, movesOf(topicId).plus(partition, move)));
     }
 
-    public RepairImage withoutMove(Uuid topicId, int partition) {
+    public MoveImage withoutMove(Uuid topicId, int partition) {
         if (!movesOf(topicId).containsKey(partition)) {
             return this;
         }
         PMap<Integer, AutomaticMove> others = movesOf(topicId).minus(partition);
-        return withMoves(others.isEmpty() ? moves.minus(topicId) : moves.plus(topicId, others));
+        return withInProgress(others.isEmpty() ? inProgress.minus(topicId) : inProgress.plus(topicId, others));
     }
 
-    public RepairImage withoutMoves(Uuid topicId) {
-        return withMoves(moves.minus(topicId));
+    public MoveImage withoutMoves(Uuid topicId) {
+        return withInProgress(inProgress.minus(topicId));
     }
 
-    private RepairImage withMoves(PMap<Uuid, PMap<Integer, AutomaticMove>> newMoves) {
-        return new RepairImage(onByDefault, newMoves, latestBatch, outages, maintenance, withFailedDisk, requests);
+    private MoveImage withInProgress(PMap<Uuid, PMap<Integer, AutomaticMove>> newMoves) {
+        return new MoveImage(onByDefault, newMoves, latestBatch, outages, maintenance, withFailedDisk, requests);
     }
 
     /** The oldest first. */
@@ -109,23 +128,24 @@ public record RepairImage(
                 .toList();
     }
 
-    public RepairImage withRequest(MoveRequest request) {
+    public MoveImage withRequest(MoveRequest request) {
         return withRequests(requests.plus(request.plan().broker(), request));
     }
 
-    public RepairImage withRequests(PMap<Integer, MoveRequest> newRequests) {
-        return new RepairImage(onByDefault, moves, latestBatch, outages, maintenance, withFailedDisk, newRequests);
+    public MoveImage withRequests(PMap<Integer, MoveRequest> newRequests) {
+        return new MoveImage(onByDefault, inProgress, latestBatch, outages, maintenance, withFailedDisk, newRequests);
     }
 
-    public RepairImage withLatestBatch(MoveBatch batch) {
-        return new RepairImage(onByDefault, moves, Optional.of(batch), outages, maintenance, withFailedDisk, requests);
+    public MoveImage withLatestBatch(MoveBatch batch) {
+        return new MoveImage(
+                onByDefault, inProgress, Optional.of(batch), outages, maintenance, withFailedDisk, requests);
     }
 
-    public RepairImage withOutages(List<Outage> newOutages) {
-        return new RepairImage(onByDefault, moves, latestBatch, newOutages, maintenance, withFailedDisk, requests);
+    public MoveImage withOutages(List<Outage> newOutages) {
+        return new MoveImage(onByDefault, inProgress, latestBatch, newOutages, maintenance, withFailedDisk, requests);
     }
 
-    public RepairImage withMaintenance(PMap<Integer, Long> newMaintenance) {
-        return new RepairImage(onByDefault, moves, latestBatch, outages, newMaintenance, withFailedDisk, requests);
+    public MoveImage withMaintenance(PMap<Integer, Long> newMaintenance) {
+        return new MoveImage(onByDefault, inProgress, latestBatch, outages, newMaintenance, withFailedDisk, requests);
     }
 }

@@ -32,13 +32,13 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.Test;
 
 /** Reassignments that add missing replicas and replace lost ones, in a cluster without automatic moves. */
-class ReplicaRepairTest {
+class MoveSchedulerTest {
     private static final Uuid TOPIC = new Uuid(2, 2);
 
     private ClusterImage image = ClusterImage.EMPTY;
 
     /** Four brokers, the first and the last of them in the same rack. */
-    ReplicaRepairTest() {
+    MoveSchedulerTest() {
         apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.ACCESS));
         for (int id = 0; id < 4; id++) {
             apply(new RegisterBroker(RandomCommands.broker(id, id == 3 ? "a" : "abc".substring(id, id + 1), false)));
@@ -89,21 +89,21 @@ class ReplicaRepairTest {
     }
 
     @Test
-    void repairsPartitionsDespiteReassignmentsThatCannotComplete() {
+    void replacesReplicasDespiteReassignmentsThatCannotComplete() {
         long second = 1_000_000_000;
         createTopic(List.of(List.of(0, 1)));
         apply(new CreateTopic("alone", new Uuid(3, 3), Collections.nCopies(60, List.of(1)), Map.of()));
         changeState(1, BrokerState.FENCED);
-        ReplicaRepair repair =
-                new ReplicaRepair(new ReplicaRepair.Settings(false, new Factors(3, 3), 0, _ -> AutomationSettings.OFF));
+        MoveScheduler scheduler =
+                new MoveScheduler(new MoveScheduler.Settings(false, new Factors(3, 3), 0, _ -> AutomationSettings.OFF));
         AlterReassignments expected = new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2))), false);
-        assertThat(repair.next(image, Optional.empty(), second)).contains(expected);
+        assertThat(scheduler.next(image, Optional.empty(), second)).contains(expected);
 
         List<ReplicaTarget> withoutSource = IntStream.range(0, 60)
                 .mapToObj(index -> new ReplicaTarget("alone", index, List.of(2)))
                 .toList();
         apply(new AlterReassignments(withoutSource, false));
-        assertThat(repair.next(image, Optional.empty(), 2 * second))
+        assertThat(scheduler.next(image, Optional.empty(), 2 * second))
                 .as("60 reassignments without a replica to copy from")
                 .contains(expected);
     }
@@ -187,24 +187,24 @@ class ReplicaRepairTest {
     void replacesABrokerThatIsAwayForLongIfConfigured() {
         createTopic(List.of(List.of(0, 1)));
         long second = 1_000_000_000;
-        ReplicaRepair never = new ReplicaRepair(
-                new ReplicaRepair.Settings(false, new Factors(3, 3), -1, _ -> AutomationSettings.OFF));
-        ReplicaRepair repair = new ReplicaRepair(
-                new ReplicaRepair.Settings(false, new Factors(3, 3), 10 * second, _ -> AutomationSettings.OFF));
+        MoveScheduler never = new MoveScheduler(
+                new MoveScheduler.Settings(false, new Factors(3, 3), -1, _ -> AutomationSettings.OFF));
+        MoveScheduler scheduler = new MoveScheduler(
+                new MoveScheduler.Settings(false, new Factors(3, 3), 10 * second, _ -> AutomationSettings.OFF));
         changeState(1, BrokerState.FENCED);
-        assertThat(repair.next(image, Optional.empty(), 50 * second)).isEmpty();
-        assertThat(repair.next(image, Optional.empty(), 59 * second)).isEmpty();
-        assertThat(repair.next(image, Optional.empty(), 60 * second))
+        assertThat(scheduler.next(image, Optional.empty(), 50 * second)).isEmpty();
+        assertThat(scheduler.next(image, Optional.empty(), 59 * second)).isEmpty();
+        assertThat(scheduler.next(image, Optional.empty(), 60 * second))
                 .contains(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2))), false));
         assertThat(never.next(image, Optional.empty(), 50 * second)).isEmpty();
         assertThat(never.next(image, Optional.empty(), 1L << 60)).isEmpty();
 
         changeState(1, BrokerState.UNFENCED);
-        assertThat(repair.next(image, Optional.empty(), 70 * second))
+        assertThat(scheduler.next(image, Optional.empty(), 70 * second))
                 .as("unfenced again")
                 .isEmpty();
         changeState(1, BrokerState.FENCED);
-        assertThat(repair.next(image, Optional.empty(), 79 * second))
+        assertThat(scheduler.next(image, Optional.empty(), 79 * second))
                 .as("the time starts again")
                 .isEmpty();
     }

@@ -7,9 +7,9 @@ import io.millrace.metadata.MetadataCommand.PartitionMove;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.load.ClusterLoad;
-import io.millrace.metadata.repair.AutomaticMove;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.Outage.State;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.Outage.State;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  * Plans the next batch of moves that rebuild unavailable replicas, and finds out why the others wait. Partitions with the fewest in-sync
  * replicas come first, and do not wait for the copies of partitions with more. Pure, single use.
  */
-final class RepairPlan {
+final class RebuildPlan {
     /** An outage gets the first state that applies to one of its partitions. */
     private static final List<State> PRECEDENCE = List.of(
             State.COPYING,
@@ -60,7 +60,7 @@ final class RepairPlan {
     }
 
     /** @param due the outages whose replicas are to be rebuilt */
-    RepairPlan(ClusterImage image, Set<Unavailable> due, Optional<ClusterLoad> load) {
+    RebuildPlan(ClusterImage image, Set<Unavailable> due, Optional<ClusterLoad> load) {
         this.image = image;
         this.due = due;
         for (TopicImage topic :
@@ -85,7 +85,7 @@ final class RepairPlan {
         if (partition.inSync().size() == partition.replicas().size()) {
             return;
         }
-        Optional<AutomaticMove> move = image.repair().move(topic.id(), index);
+        Optional<AutomaticMove> move = image.moves().move(topic.id(), index);
         if (move.isPresent() && move.get().kind() == MoveKind.REPAIR && ReplicaLayout.isCopying(image, partition)) {
             copying.add(partition.inSync().size());
         }
@@ -120,7 +120,7 @@ final class RepairPlan {
                         .filter(inSync -> inSync <= candidate.inSync())
                         .count();
             }
-            if (moves.size() >= ReplicaRepair.batchSize(ahead)) {
+            if (moves.size() >= MoveScheduler.batchSize(ahead)) {
                 note(candidate.lost, State.COPYING);
             } else {
                 placement = placement == null ? new LostReplicaPlacement(image, load) : placement;

@@ -29,9 +29,9 @@ import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.load.LoadReport.Directory;
 import io.millrace.metadata.load.LoadReport.PartitionId;
 import io.millrace.metadata.load.LoadReport.Replica;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.Outage;
-import io.millrace.metadata.repair.Outage.State;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.Outage;
+import io.millrace.metadata.move.Outage.State;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +41,8 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
-/** A cluster image with the controller's repair and a clock. Broker {@code id} is in rack {@code id % 3}, and has two log directories. */
-final class RepairedCluster {
+/** A cluster image with the controller's {@link MoveScheduler} and a clock. Broker {@code id} is in rack {@code id % 3}, and has two log directories. */
+final class ScheduledCluster {
     static final long DELAY_SECONDS = 100;
     static final long PARTITION_BYTES = 1L << 30;
 
@@ -57,21 +57,21 @@ final class RepairedCluster {
     boolean isRepairEnabled = true;
     boolean hasLoadReports = true;
 
-    private final ReplicaRepair.Settings settings;
-    private ReplicaRepair repair;
+    private final MoveScheduler.Settings settings;
+    private MoveScheduler scheduler;
     private long now;
 
-    RepairedCluster(int brokers, List<List<Integer>> assignment) {
+    ScheduledCluster(int brokers, List<List<Integer>> assignment) {
         this(brokers, assignment, false, -1);
     }
 
-    RepairedCluster(int brokers, List<List<Integer>> assignment, boolean addMissing, long replaceAfterSeconds) {
-        settings = new ReplicaRepair.Settings(
+    ScheduledCluster(int brokers, List<List<Integer>> assignment, boolean addMissing, long replaceAfterSeconds) {
+        settings = new MoveScheduler.Settings(
                 addMissing,
                 new Factors(3, 3),
                 replaceAfterSeconds * SECOND,
                 _ -> new AutomationSettings(isRepairEnabled, DELAY_SECONDS * SECOND, false));
-        repair = new ReplicaRepair(settings);
+        scheduler = new MoveScheduler(settings);
         apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
         for (int id = 0; id < brokers; id++) {
             apply(new RegisterBroker(RandomCommands.broker(id, "rack-" + id % 3, false)
@@ -97,7 +97,7 @@ final class RepairedCluster {
         for (long i = 0; i < seconds; i++) {
             now += SECOND;
             for (MetadataCommand command :
-                    repair.next(image, hasLoadReports ? Optional.of(load()) : Optional.empty(), now)) {
+                    scheduler.next(image, hasLoadReports ? Optional.of(load()) : Optional.empty(), now)) {
                 apply(command);
                 if (command instanceof MoveReplicas batch) {
                     batches.add(batch);
@@ -113,8 +113,8 @@ final class RepairedCluster {
     /** The clock of the new controller has another origin. */
     void changeController() {
         now -= 1_000_000 * SECOND;
-        repair = new ReplicaRepair(settings);
-        repair.reset(now);
+        scheduler = new MoveScheduler(settings);
+        scheduler.reset(now);
     }
 
     private ClusterLoad load() {
@@ -180,6 +180,6 @@ final class RepairedCluster {
     }
 
     List<State> states() {
-        return image.repair().outages().stream().map(Outage::state).toList();
+        return image.moves().outages().stream().map(Outage::state).toList();
     }
 }

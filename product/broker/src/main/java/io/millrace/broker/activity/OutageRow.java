@@ -2,10 +2,10 @@ package io.millrace.broker.activity;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.config.keys.BrokerRepairKeys;
+import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.controller.AutomationSettings;
-import io.millrace.metadata.repair.Outage;
-import io.millrace.metadata.repair.Outage.Cause;
+import io.millrace.metadata.move.Outage;
+import io.millrace.metadata.move.Outage.Cause;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * @param finding a sentence without its full stop
  * @param action the next step
  */
-public record RepairRow(String kind, int broker, String state, String finding, String action) {
+public record OutageRow(String kind, int broker, String state, String finding, String action) {
     public static final String MAINTENANCE = "maintenance";
     public static final String OUTAGE = "outage";
     public static final String HINT = "hint";
@@ -31,18 +31,18 @@ public record RepairRow(String kind, int broker, String state, String finding, S
     private static final long MINUTE_MS = 60_000;
 
     /** Returns the findings for the cluster. Each broker has the same. */
-    public static List<RepairRow> of(ClusterImage image, AutomationSettings settings) {
-        List<RepairRow> rows = new ArrayList<>();
-        new TreeMap<>(image.repair().maintenance()).forEach((id, sinceMs) -> rows.add(maintenance(id, sinceMs)));
-        image.repair().outages().forEach(outage -> rows.add(outage(outage, settings)));
-        if (!image.repair().onByDefault() && !(settings.repair() && settings.balance())) {
+    public static List<OutageRow> of(ClusterImage image, AutomationSettings settings) {
+        List<OutageRow> rows = new ArrayList<>();
+        new TreeMap<>(image.moves().maintenance()).forEach((id, sinceMs) -> rows.add(maintenance(id, sinceMs)));
+        image.moves().outages().forEach(outage -> rows.add(outage(outage, settings)));
+        if (!image.moves().onByDefault() && !(settings.repair() && settings.balance())) {
             rows.add(hint(image, settings));
         }
         return rows;
     }
 
-    private static RepairRow maintenance(int id, long sinceMs) {
-        return new RepairRow(
+    private static OutageRow maintenance(int id, long sinceMs) {
+        return new OutageRow(
                 MAINTENANCE,
                 id,
                 "",
@@ -52,14 +52,14 @@ public record RepairRow(String kind, int broker, String state, String finding, S
                         + id + " --end'.");
     }
 
-    private static RepairRow outage(Outage outage, AutomationSettings settings) {
+    private static OutageRow outage(Outage outage, AutomationSettings settings) {
         int id = outage.brokerId();
         String replicas = "The replicas "
                 + (outage.cause() == Cause.ABSENT_BROKER ? "of the absent broker " : "on the failed disk of broker ")
                 + id;
         Explanation text =
                 explain(outage, TimeUnit.NANOSECONDS.toMillis(settings.repairDelayNanos()) - outage.elapsedMs());
-        return new RepairRow(OUTAGE, id, outage.state().label(), replicas + ' ' + text.finding, text.action);
+        return new OutageRow(OUTAGE, id, outage.state().label(), replicas + ' ' + text.finding, text.action);
     }
 
     private record Explanation(String finding, String action) {}
@@ -107,14 +107,14 @@ public record RepairRow(String kind, int broker, String state, String finding, S
         };
     }
 
-    private static RepairRow hint(ClusterImage image, AutomationSettings settings) {
+    private static OutageRow hint(ClusterImage image, AutomationSettings settings) {
         boolean areBothOff = !settings.repair() && !settings.balance();
         String off = settings.repair() ? "balancing is" : "repair is";
-        String keys = (settings.repair() ? "" : " " + BrokerRepairKeys.REPAIR_ENABLE + "=true")
-                + (settings.balance() ? "" : " " + BrokerRepairKeys.BALANCE_ENABLE + "=true");
+        String keys = (settings.repair() ? "" : " " + BrokerMoveKeys.REPAIR_ENABLE + "=true")
+                + (settings.balance() ? "" : " " + BrokerMoveKeys.BALANCE_ENABLE + "=true");
         String upgrade =
                 image.featureLevel() < FeatureLevel.SELF_REPAIR ? "'millrace cluster upgrade --execute' and " : "";
-        return new RepairRow(
+        return new OutageRow(
                 HINT,
                 NO_BROKER,
                 "",

@@ -14,8 +14,8 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.load.ClusterLoad;
 import io.millrace.metadata.load.LoadReports;
-import io.millrace.metadata.repair.MoveKind;
-import io.millrace.metadata.repair.Outage.State;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.Outage.State;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * replicas of absent brokers and failed disks, and adds replicas that are missing because the cluster was smaller, in this order. Then it
  * advances the {@link RequestedMoves}. Times are nanoseconds of a monotonic clock. Not thread-safe.
  */
-public final class ReplicaRepair {
+public final class MoveScheduler {
     /** Maximum number of partitions that are copied at once, because copies compete with clients for disk and network. */
     private static final int MAX_COPYING_PARTITIONS = 50;
 
@@ -66,7 +66,7 @@ public final class ReplicaRepair {
             boolean hasLoad,
             long reportPeriod) {}
 
-    ReplicaRepair(Settings settings) {
+    MoveScheduler(Settings settings) {
         this.settings = settings;
     }
 
@@ -131,7 +131,7 @@ public final class ReplicaRepair {
         commands.addAll(requested.next(image, now));
         if (automation.repair()) {
             outages.toRecord(states, delay).ifPresent(commands::addFirst);
-        } else if (!image.repair().outages().isEmpty()) {
+        } else if (!image.moves().outages().isEmpty()) {
             commands.addFirst(new RecordOutages(List.of()));
         }
         return commands;
@@ -139,13 +139,13 @@ public final class ReplicaRepair {
 
     private List<? extends MetadataCommand> moves(
             ClusterImage image, Optional<ClusterLoad> load, boolean isRepairEnabled, Inputs inputs) {
-        RepairPlan repair = new RepairPlan(image, inputs.due, load);
-        states = repair.states();
+        RebuildPlan plan = new RebuildPlan(image, inputs.due, load);
+        states = plan.states();
         List<MoveReplicas> revisions = MoveRevision.plan(image, isRepairEnabled, inputs.failedTargets);
         if (!revisions.isEmpty()) {
             return revisions;
         }
-        Optional<MoveReplicas> rebuild = repair.command();
+        Optional<MoveReplicas> rebuild = plan.command();
         return rebuild.isPresent() ? List.of(rebuild.get()) : replaceOrAdd(image, inputs.lost);
     }
 
@@ -183,7 +183,7 @@ public final class ReplicaRepair {
             TopicImage topic = image.topic(target.topic()).orElseThrow();
             PartitionImage partition = topic.partitions().get(target.partition());
             if (partition.isReassigning()
-                    && image.repair().move(topic.id(), target.partition()).isEmpty()) {
+                    && image.moves().move(topic.id(), target.partition()).isEmpty()) {
                 ofUsers.add(target);
             } else {
                 moves.add(new PartitionMove(
@@ -208,8 +208,7 @@ public final class ReplicaRepair {
             return Set.of();
         }
         Set<Integer> away = new HashSet<>(image.replicas().loads().keySet());
-        away.removeIf(
-                id -> isUnfenced(image.brokers().get(id)) || image.repair().isInMaintenance(id));
+        away.removeIf(id -> isUnfenced(image.brokers().get(id)) || image.moves().isInMaintenance(id));
         awaySince.keySet().retainAll(away);
         away.forEach(id -> awaySince.putIfAbsent(id, now));
         away.removeIf(id -> now - awaySince.getOrDefault(id, now) < settings.replaceAfterNanos());

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 
 /** Broker keys for the moves of replicas that the controller starts by itself. */
-public final class BrokerRepairKeys {
+public final class BrokerMoveKeys {
     public static final String REPAIR_ENABLE = "auto.repair.enable";
     public static final String REPAIR_DELAY_MS = "auto.repair.delay.ms";
     public static final String BALANCE_ENABLE = "auto.balance.enable";
@@ -25,7 +25,7 @@ public final class BrokerRepairKeys {
     private static final String LEVEL =
             " Needs feature level 7; the default is false in a cluster that was created below it.";
 
-    private BrokerRepairKeys() {}
+    private BrokerMoveKeys() {}
 
     static List<ConfigKey> automaticMoves() {
         return List.of(

@@ -101,6 +101,12 @@
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-registry</artifactId>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- Kafka's formats of internal topics, to create test data -->
     <dependency>
       <groupId>org.apache.kafka</groupId>

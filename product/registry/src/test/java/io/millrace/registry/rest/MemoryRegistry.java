@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** A registry for the tests of other modules. It keeps its state in memory, and its caller has every permission. */
+/** A registry for tests, also those of other modules. It keeps its state in memory, and its caller has every permission. */
 public final class MemoryRegistry implements RegistryTransport, AutoCloseable {
     private static final int PENDING_COMMANDS_MAX = 10_000;
 

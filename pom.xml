@@ -368,6 +368,12 @@
         <artifactId>protobuf-java</artifactId>
         <version>4.36.2</version>
       </dependency>
+      <!-- Its generated classes need protobuf-java in at least the version that its pom names -->
+      <dependency>
+        <groupId>io.opentelemetry.proto</groupId>
+        <artifactId>opentelemetry-proto</artifactId>
+        <version>1.11.0-alpha</version>
+      </dependency>
       <dependency>
         <groupId>org.apache.avro</groupId>
         <artifactId>avro</artifactId>

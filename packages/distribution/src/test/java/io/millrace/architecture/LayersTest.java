@@ -235,6 +235,16 @@ class LayersTest {
     }
 
     @Test
+    void nothingUsesTheLibrariesThatKafkaShades() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.kafka.shaded..")
+                .because("any release of Kafka can change or remove them")
+                .check(CLASSES);
+    }
+
+    @Test
     void onlyNetworkHttpAndCliUseSockets() {
         noClasses()
                 .that(resideOutsideOfPackages(packages("network"), packages("http"), packages("cli")))

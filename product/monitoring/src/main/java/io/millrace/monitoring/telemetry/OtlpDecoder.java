@@ -3,6 +3,13 @@ package io.millrace.monitoring.telemetry;
 import io.millrace.monitoring.telemetry.PushedSample.Kind;
 import io.millrace.monitoring.telemetry.PushedSample.Series;
 import io.millrace.protocol.SnappyBlocks;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import io.opentelemetry.proto.metrics.v1.MetricsData;
+import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -16,13 +23,6 @@ import org.apache.kafka.common.errors.TelemetryTooLargeException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.AggregationTemporality;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
 
 /**
  * Reads the metrics of a push, which are a compressed {@code MetricsData} message of the OpenTelemetry protocol. Kafka's clients send gauges

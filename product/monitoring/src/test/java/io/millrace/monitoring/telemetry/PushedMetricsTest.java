@@ -8,24 +8,27 @@ import io.millrace.monitoring.telemetry.PushedMetrics.Family;
 import io.millrace.monitoring.telemetry.PushedMetrics.Sample;
 import io.millrace.monitoring.telemetry.PushedSample.Kind;
 import io.millrace.monitoring.telemetry.PushedSample.Series;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import io.opentelemetry.proto.metrics.v1.Gauge;
+import io.opentelemetry.proto.metrics.v1.Metric;
+import io.opentelemetry.proto.metrics.v1.MetricsData;
+import io.opentelemetry.proto.metrics.v1.NumberDataPoint;
+import io.opentelemetry.proto.metrics.v1.ResourceMetrics;
+import io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.TelemetryTooLargeException;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.telemetry.internals.ClientTelemetryUtils;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Gauge;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Metric;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.NumberDataPoint;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ResourceMetrics;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.junit.jupiter.api.Test;
 
 /** Limits of what clients can store in the broker with their metrics. */
@@ -80,8 +83,7 @@ class PushedMetricsTest {
     void convertsNamesThatPrometheusDoesNotAllow() throws IOException {
         MetricsData data = data("my.\"metric\"\n", "__name__", "v".repeat(1_000));
         for (CompressionType compression : CompressionType.values()) {
-            assertThat(OtlpDecoder.decode(
-                            CLIENT, ClientTelemetryUtils.compress(data, compression), compression, 10_000))
+            assertThat(OtlpDecoder.decode(CLIENT, compress(data, compression), compression, 10_000))
                     .containsExactly(new PushedSample(
                             new Series(
                                     "kafka_client_my__metric__",
@@ -107,7 +109,7 @@ class PushedMetricsTest {
 
     @Test
     void rejectsMetricsThatAreTooLargeAfterDecompressionOrUnreadable() throws IOException {
-        ByteBuffer large = ClientTelemetryUtils.compress(data("m", "a", "v".repeat(10_000)), CompressionType.GZIP);
+        ByteBuffer large = compress(data("m", "a", "v".repeat(10_000)), CompressionType.GZIP);
         assertThat(large.remaining()).isLessThan(200);
         assertThatThrownBy(() -> OtlpDecoder.decode(CLIENT, large, CompressionType.GZIP, 10_000))
                 .isInstanceOf(TelemetryTooLargeException.class);
@@ -117,6 +119,14 @@ class PushedMetricsTest {
                     .as(compression.name)
                     .isInstanceOf(InvalidRecordException.class);
         }
+    }
+
+    private static ByteBuffer compress(MetricsData data, CompressionType type) throws IOException {
+        var bytes = new ByteBufferOutputStream(512);
+        try (OutputStream out = Compression.of(type).build().wrapForOutput(bytes, RecordBatch.CURRENT_MAGIC_VALUE)) {
+            data.writeTo(out);
+        }
+        return bytes.buffer().flip();
     }
 
     private static MetricsData data(String metric, String attribute, String value) {

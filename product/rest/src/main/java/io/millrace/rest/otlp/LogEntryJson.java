@@ -3,23 +3,19 @@ package io.millrace.rest.otlp;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.common.v1.InstrumentationScope;
+import io.opentelemetry.proto.common.v1.KeyValue;
+import io.opentelemetry.proto.logs.v1.LogRecord;
+import io.opentelemetry.proto.resource.v1.Resource;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import org.apache.kafka.shaded.com.google.protobuf.ByteString;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.InstrumentationScope;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.KeyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogRecord;
-import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
 /** Writes a log entry as plain JSON: attributes are objects, times are ISO 8601, and fields without a value are left out. */
 final class LogEntryJson {
-    /** Newer than the classes in kafka-clients. */
-    static final int EVENT_NAME_FIELD = 12;
-
     /** Writes emoji without escapes, so that a search in the text finds them. */
     private static final JsonFactory FACTORY = JsonFactory.builder()
             .enable(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8)
@@ -40,9 +36,7 @@ final class LogEntryJson {
             time(json, "observedTime", entry.getObservedTimeUnixNano());
             text(json, "severityText", entry.getSeverityText());
             number(json, "severityNumber", entry.getSeverityNumberValue());
-            List<ByteString> names =
-                    entry.getUnknownFields().getField(EVENT_NAME_FIELD).getLengthDelimitedList();
-            text(json, "eventName", names.isEmpty() ? "" : names.getLast().toStringUtf8());
+            text(json, "eventName", entry.getEventName());
             if (entry.hasBody()) {
                 json.writeFieldName("body");
                 value(json, entry.getBody());
@@ -109,7 +103,8 @@ final class LogEntryJson {
             case DOUBLE_VALUE -> json.writeNumber(value.getDoubleValue());
             case BYTES_VALUE -> json.writeBinary(value.getBytesValue().toByteArray());
             case KVLIST_VALUE -> object(json, value.getKvlistValue().getValuesList());
-            case VALUE_NOT_SET -> json.writeNull();
+            // Only profiles have a table of strings. For logs, OTLP says to treat an index into it as absent.
+            case VALUE_NOT_SET, STRING_VALUE_STRINDEX -> json.writeNull();
             case ARRAY_VALUE -> {
                 json.writeStartArray();
                 for (AnyValue element : value.getArrayValue().getValuesList()) {

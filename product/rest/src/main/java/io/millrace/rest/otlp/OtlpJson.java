@@ -7,10 +7,15 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.JsonSlice;
 import io.millrace.rest.produce.Upload;
+import io.opentelemetry.proto.common.v1.AnyValue;
+import io.opentelemetry.proto.logs.v1.LogsData;
 import java.io.ByteArrayOutputStream;
 import java.io.CharConversionException;
 import java.io.IOException;
@@ -19,12 +24,6 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.shaded.com.google.protobuf.CodedOutputStream;
-import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
-import org.apache.kafka.shaded.com.google.protobuf.Descriptors.FieldDescriptor;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.AnyValue;
-import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogRecord;
-import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogsData;
 import org.jspecify.annotations.Nullable;
 
 /** Converts OTLP's JSON to Protobuf, without a tree. Unlike Protobuf's own JSON it has ids in hexadecimal. Unknown fields are ignored. */
@@ -79,11 +78,7 @@ final class OtlpJson {
         var out = CodedOutputStream.newInstance(bytes, OtlpProtobuf.BUFFER_BYTES);
         while (json.nextValue() != JsonToken.END_OBJECT) {
             FieldDescriptor field = field(type, json.currentName());
-            if (json.hasToken(JsonToken.VALUE_STRING)
-                    && type.equals(LogRecord.getDescriptor())
-                    && json.currentName().equals("eventName")) {
-                out.writeString(LogEntryJson.EVENT_NAME_FIELD, valid(json.getText()));
-            } else if (field == null || json.hasToken(JsonToken.VALUE_NULL)) {
+            if (field == null || json.hasToken(JsonToken.VALUE_NULL)) {
                 json.skipChildren();
             } else if (field.isRepeated()) {
                 require(json.isExpectedStartArrayToken(), "an array");

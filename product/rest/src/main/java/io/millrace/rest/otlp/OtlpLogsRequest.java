@@ -5,6 +5,10 @@ import static io.millrace.rest.otlp.OtlpProtobuf.merged;
 import static io.millrace.rest.otlp.OtlpProtobuf.parse;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
+import com.google.protobuf.UnsafeByteOperations;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpCall;
 import io.millrace.rest.RestException;
@@ -12,21 +16,17 @@ import io.millrace.rest.RestRoute;
 import io.millrace.rest.produce.OutgoingRecord;
 import io.millrace.rest.produce.RecordIntake;
 import io.millrace.rest.produce.Upload;
+import io.opentelemetry.proto.common.v1.InstrumentationScope;
+import io.opentelemetry.proto.logs.v1.LogRecord;
+import io.opentelemetry.proto.logs.v1.LogsData;
+import io.opentelemetry.proto.logs.v1.ResourceLogs;
+import io.opentelemetry.proto.logs.v1.ScopeLogs;
+import io.opentelemetry.proto.resource.v1.Resource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.shaded.com.google.protobuf.ByteString;
-import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
-import org.apache.kafka.shaded.com.google.protobuf.UnknownFieldSet;
-import org.apache.kafka.shaded.com.google.protobuf.UnsafeByteOperations;
-import org.apache.kafka.shaded.io.opentelemetry.proto.common.v1.InstrumentationScope;
-import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogRecord;
-import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.LogsData;
-import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.ResourceLogs;
-import org.apache.kafka.shaded.io.opentelemetry.proto.logs.v1.ScopeLogs;
-import org.apache.kafka.shaded.io.opentelemetry.proto.resource.v1.Resource;
 
 /** One export of logs. It parses one entry at a time, because a whole request can take 40 times its size. */
 public record OtlpLogsRequest(boolean isProtobuf) implements RecordIntake.BodyFormat {

@@ -1,15 +1,15 @@
 package io.millrace.rest.otlp;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
+import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import org.apache.kafka.shaded.com.google.protobuf.ByteString;
-import org.apache.kafka.shaded.com.google.protobuf.CodedInputStream;
-import org.apache.kafka.shaded.com.google.protobuf.CodedOutputStream;
-import org.apache.kafka.shaded.com.google.protobuf.Descriptors.Descriptor;
-import org.apache.kafka.shaded.com.google.protobuf.Descriptors.FieldDescriptor;
-import org.apache.kafka.shaded.com.google.protobuf.InvalidProtocolBufferException;
-import org.apache.kafka.shaded.com.google.protobuf.Parser;
-import org.apache.kafka.shaded.com.google.protobuf.UnsafeByteOperations;
-import org.apache.kafka.shaded.com.google.protobuf.WireFormat;
 
 /** Reads OTLP's Protobuf messages in parts. */
 final class OtlpProtobuf {

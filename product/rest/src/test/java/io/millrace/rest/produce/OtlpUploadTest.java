@@ -70,6 +70,17 @@ class OtlpUploadTest {
     }
 
     @Test
+    void storesTheEventNameOfJson() throws IOException {
+        assertThat(decodeJson("{'eventName':'login'}")).startsWith("{'eventName':'login',");
+    }
+
+    @Test
+    void ignoresIndexesIntoTheStringTableOfProfiles() throws IOException {
+        assertThat(decodeJson("{'attributes':[{'key':'k','keyStrindex':1,'value':{'stringValueStrindex':2}}]}"))
+                .startsWith("{'attributes':{'k':null},");
+    }
+
+    @Test
     void readsTimesWithAnExponent() throws IOException {
         assertThat(decodeJson("{'timeUnixNano':1.700000000123e+18}")).contains("'2023-11-14T22:13:20.123Z'");
         assertThatThrownBy(() -> decodeJson("{'timeUnixNano':1700000000.5}")).hasMessageContaining("nanoseconds");

@@ -1,17 +1,17 @@
 package io.millrace.monitoring.metrics.export;
 
 import io.millrace.monitoring.metrics.MetricFamily;
+import io.opentelemetry.proto.metrics.v1.AggregationTemporality;
+import io.opentelemetry.proto.metrics.v1.Histogram;
+import io.opentelemetry.proto.metrics.v1.MetricsData;
+import io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.AggregationTemporality;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.Histogram;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.ScopeMetrics;
 
 /**
- * Adds histograms to an export request, because Micrometer has no meter for buckets that are already counted. {@code MetricsData} of
- * {@code kafka-clients} has the same encoding as the request.
+ * Adds histograms to an export request, because Micrometer has no meter for buckets that are already counted. {@code MetricsData} has the
+ * same encoding as the request.
  *
  * @param startMs the time at which the counts were zero
  */

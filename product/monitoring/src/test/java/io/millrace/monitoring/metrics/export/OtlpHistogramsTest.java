@@ -3,9 +3,9 @@ package io.millrace.monitoring.metrics.export;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.monitoring.metrics.MetricFamilies;
+import io.opentelemetry.proto.metrics.v1.MetricsData;
 import java.io.IOException;
 import java.util.List;
-import org.apache.kafka.shaded.io.opentelemetry.proto.metrics.v1.MetricsData;
 import org.junit.jupiter.api.Test;
 
 class OtlpHistogramsTest {

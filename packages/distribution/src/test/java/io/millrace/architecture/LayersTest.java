@@ -176,7 +176,7 @@ class LayersTest {
                 "console\\.(view|topics|records|groups|cluster|access|schemas)\\..*",
                 "formats\\..*",
                 "network\\.user\\.ThrottledException",
-                "protocol\\.(RecordBatchFormat|operation\\..*|records\\..*)",
+                "protocol\\.(RecordBatchFormat|LeaderClient|operation\\..*|records\\..*)",
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "broker\\.verdict\\..*",

@@ -5,6 +5,7 @@
  * RequestDecoder     frame -> header and body, checked against the ApiRegistry
  * ResponseFrame      header and body -> frame
  * RequestFrame       the same for requests between brokers
+ * LeaderClient       the Produce, Fetch and ListOffsets requests that Millrace itself sends as a client
  * ErrorMapping       exceptions -> error codes and error responses
  * RecordBatchFormat  header fields of record batches
  * </pre>

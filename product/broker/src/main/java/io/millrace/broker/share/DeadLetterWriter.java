@@ -5,6 +5,7 @@ import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.delivery.DeadLetters;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.LeaderClient;
 import io.millrace.remote.read.DamagedRemoteRecordsException;
 import io.millrace.remote.read.RemoteUnavailableException;
 import io.millrace.replication.partition.Partition;
@@ -16,11 +17,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RetriableException;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.jspecify.annotations.Nullable;
@@ -201,22 +197,9 @@ record DeadLetterWriter(
         if (leader < 0) {
             return Errors.LEADER_NOT_AVAILABLE;
         }
-        ProduceRequestData request =
-                new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-        request.topicData()
-                .add(new TopicProduceData()
-                        .setTopicId(topic.id())
-                        .setPartitionData(List.of(
-                                new PartitionProduceData().setIndex(partition).setRecords(records))));
-        return environment
-                .brokers()
-                .send(leader, ApiKeys.PRODUCE, ApiKeys.PRODUCE.latestVersion(), request, new ProduceResponseData())
-                .thenApply(response -> Errors.forCode(response.responses()
-                        .iterator()
-                        .next()
-                        .partitionResponses()
-                        .getFirst()
-                        .errorCode()))
+        return new LeaderClient(environment.brokers(), leader)
+                .produce(topic.id(), partition, records, TIMEOUT_MS)
+                .thenApply(result -> Errors.forCode(result.errorCode()))
                 .exceptionally(_ -> Errors.NETWORK_EXCEPTION)
                 .join();
     }

@@ -3,6 +3,7 @@ package io.millrace.broker.share;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.LeaderClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -10,10 +11,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
@@ -57,23 +54,11 @@ public record LatestOffsets(Supplier<ClusterImage> image, BrokerRequests brokers
         if (leader < 0) {
             return CompletableFuture.completedFuture(results);
         }
-        Map<String, ListOffsetsTopic> topics = new HashMap<>();
-        partitions.forEach(
-                partition -> topics.computeIfAbsent(partition.topic(), name -> new ListOffsetsTopic().setName(name))
-                        .partitions()
-                        .add(new ListOffsetsPartition()
-                                .setPartitionIndex(partition.partition())
-                                .setTimestamp(ListOffsetsRequest.LATEST_TIMESTAMP)));
-        ListOffsetsRequestData request = new ListOffsetsRequestData()
-                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-                .setTopics(List.copyOf(topics.values()));
-        return brokers.sendLatest(leader, request, new ListOffsetsResponseData())
-                .thenApply(response -> {
-                    response.topics()
-                            .forEach(topic -> topic.partitions()
-                                    .forEach(found -> results.put(
-                                            new TopicPartition(topic.name(), found.partitionIndex()),
-                                            new Latest(Errors.forCode(found.errorCode()), found.offset()))));
+        return new LeaderClient(brokers, leader)
+                .listOffsets(partitions, ListOffsetsRequest.LATEST_TIMESTAMP)
+                .thenApply(offsets -> {
+                    offsets.forEach((id, found) ->
+                            results.put(id, new Latest(Errors.forCode(found.errorCode()), found.offset())));
                     return results;
                 })
                 .exceptionally(_ -> results);

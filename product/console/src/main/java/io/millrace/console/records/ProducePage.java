@@ -14,6 +14,7 @@ import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.TopicImage;
 import io.millrace.network.user.ThrottledException;
+import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.records.FetchedBatches;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,12 +33,7 @@ import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceDataCollection;
 import org.apache.kafka.common.message.ProduceResponseData;
-import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.SimpleRecord;
@@ -46,9 +42,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Writes a record that was entered in the page, or copies of stored records. */
 public record ProducePage(ConsoleView view) {
-    /** The last version with topic names is 12; nothing newer than 9 is needed. */
-    private static final short VERSION = 9;
-
     private static final int TIMEOUT_MS = 10_000;
     private static final int COPIES_MAX = 100;
     /** A record is on the heap three times while it is sent, which may itself wait for record memory and so cannot hold any. */
@@ -153,19 +146,11 @@ public record ProducePage(ConsoleView view) {
     private JsonObject write(ConsoleRequest request, TopicImage topic, SimpleRecord entry)
             throws ConsoleException, IOException {
         int partition = partition(request, topic, Utils.toNullableArray(entry.key()));
-        ProduceRequestData produce = new ProduceRequestData()
-                .setAcks((short) -1)
-                .setTimeoutMs(TIMEOUT_MS)
-                .setTopicData(new TopicProduceDataCollection(List.of(new TopicProduceData()
-                                .setName(topic.name())
-                                .setPartitionData(List.of(new PartitionProduceData()
-                                        .setIndex(partition)
-                                        .setRecords(MemoryRecords.withRecords(Compression.NONE, entry)))))
-                        .iterator()));
+        var produce = LeaderClient.produceRequest(
+                topic.name(), Map.of(partition, MemoryRecords.withRecords(Compression.NONE, entry)), TIMEOUT_MS);
         int leader = ConsoleView.leader(topic, new TopicPartition(topic.name(), partition));
-        ProduceResponseData response = view.send(leader, VERSION, produce, new ProduceResponseData());
-        PartitionProduceResponse written =
-                response.responses().iterator().next().partitionResponses().getFirst();
+        var written = LeaderClient.onlyResult(
+                view.send(leader, LeaderClient.PRODUCE_VERSION, produce, new ProduceResponseData()));
         ConsoleException.requireNoError(written.errorCode(), written.errorMessage());
         return new JsonObject().put("partition", partition).put("offset", written.baseOffset());
     }

@@ -5,6 +5,7 @@ import static io.millrace.migration.admin.AdminResponses.await;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.RecordImport;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -21,15 +22,11 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -187,25 +184,21 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
     private record Fetched(List<ByteBuffer> batches, boolean mayBeGap) {}
 
     private Fetched fetch(Node leader, PartitionRange range, int waitMs) {
-        var wanted = new FetchRequest.PartitionData(
-                Uuid.ZERO_UUID,
-                range.start(),
-                FetchRequest.INVALID_LOG_START_OFFSET,
-                LargeBatchPermits.READ_BYTES,
-                Optional.empty());
+        var request = LeaderClient.fetchRequest(
+                        Map.of(range.partition(), range.start()), LargeBatchPermits.READ_BYTES, waitMs)
+                .setMinBytes(1);
         var response = (FetchResponse) clients.send(
                 leader,
-                FetchRequest.Builder.forConsumer(VERSION, waitMs, 1, Map.of(range.partition(), wanted))
-                        .setMaxBytes(LargeBatchPermits.READ_BYTES));
+                new BuiltRequest(
+                        ApiKeys.FETCH, ApiKeys.FETCH.oldestVersion(), version -> new FetchRequest(request, version)));
         requireNone(response.error(), range.partition(), null);
-        var data = response.responseData(Map.of(), VERSION).get(range.partition());
+        var data = LeaderClient.results(response.data()).get(range.partition());
         if (data == null) {
             return new Fetched(List.of(), false);
         }
         requireNone(Errors.forCode(data.errorCode()), range.partition(), null);
-        ByteBuffer records = ((MemoryRecords) FetchResponse.recordsOrFail(data)).buffer();
         return new Fetched(
-                RawBatches.split(records, range.until(Long.MAX_VALUE)),
+                RawBatches.split(LeaderClient.records(data), range.until(Long.MAX_VALUE)),
                 response.throttleTimeMs() == 0 && data.highWatermark() >= range.end());
     }
 
@@ -215,21 +208,12 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
      * @return false if the log does not end where the batches begin
      */
     public boolean append(TopicPartition partition, ByteBuffer batches) {
-        var request = new ProduceRequestData().setAcks(RecordImport.ACKS).setTimeoutMs(clients.timeoutMs());
-        request.topicData()
-                .add(new TopicProduceData()
-                        .setName(partition.topic())
-                        .setPartitionData(List.of(new PartitionProduceData()
-                                .setIndex(partition.partition())
-                                .setRecords(MemoryRecords.readableRecords(batches)))));
+        var records = Map.of(partition.partition(), MemoryRecords.readableRecords(batches));
+        var request = LeaderClient.produceRequest(partition.topic(), records, clients.timeoutMs())
+                .setAcks(RecordImport.ACKS);
+        var builder = new BuiltRequest(ApiKeys.PRODUCE, VERSION, version -> new ProduceRequest(request, version));
         return atLeader(partition, leader -> {
-            var response = (ProduceResponse) clients.send(leader, new ImportRequest(request));
-            var result = response.data()
-                    .responses()
-                    .iterator()
-                    .next()
-                    .partitionResponses()
-                    .getFirst();
+            var result = LeaderClient.onlyResult(((ProduceResponse) clients.send(leader, builder)).data());
             Errors error = Errors.forCode(result.errorCode());
             if (error == Errors.OFFSET_OUT_OF_RANGE) {
                 return false;
@@ -277,18 +261,18 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
         admin.close(Duration.ZERO);
     }
 
-    /** Builds a produce request with several batches for a partition, which Kafka's builder rejects. */
-    private static final class ImportRequest extends AbstractRequest.Builder<ProduceRequest> {
-        private final ProduceRequestData data;
+    /** Hands a finished request to Kafka's network client. Kafka's own builder rejects several batches for a partition. */
+    private static final class BuiltRequest extends AbstractRequest.Builder<AbstractRequest> {
+        private final Function<Short, AbstractRequest> inVersion;
 
-        ImportRequest(ProduceRequestData data) {
-            super(ApiKeys.PRODUCE, VERSION);
-            this.data = data;
+        BuiltRequest(ApiKeys key, short oldestVersion, Function<Short, AbstractRequest> inVersion) {
+            super(key, oldestVersion, VERSION);
+            this.inVersion = inVersion;
         }
 
         @Override
-        public ProduceRequest build(short version) {
-            return new ProduceRequest(data, version);
+        public AbstractRequest build(short version) {
+            return inVersion.apply(version);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.protocol.wire;
 
+import io.millrace.protocol.LeaderClient;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.LinkedHashMap;
@@ -46,10 +47,7 @@ public final class BatchFetcher {
 
     /** Adds a partition, or changes its position. */
     public void seek(int partition, long offset) {
-        var position = new FetchPartition()
-                .setPartition(partition)
-                .setFetchOffset(offset)
-                .setPartitionMaxBytes(partitionBytesMax);
+        var position = LeaderClient.fetchPartition(partition, offset, partitionBytesMax);
         positions.putLast(partition, position);
         changed.put(partition, position);
     }

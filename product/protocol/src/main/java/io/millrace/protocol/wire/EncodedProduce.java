@@ -1,15 +1,13 @@
 package io.millrace.protocol.wire;
 
+import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.RecordBatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -33,11 +31,7 @@ public final class EncodedProduce {
     private final int batchAt;
 
     public EncodedProduce(String topic, MemoryRecords batch, String clientId) {
-        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(TIMEOUT_MS);
-        request.topicData()
-                .add(new TopicProduceData()
-                        .setName(topic)
-                        .setPartitionData(List.of(new PartitionProduceData().setRecords(batch))));
+        var request = LeaderClient.produceRequest(topic, Map.of(0, batch), TIMEOUT_MS);
         ByteBuffer encoded = WireConnection.request(request, VERSION, clientId);
         frame = ByteBuffer.allocateDirect(encoded.remaining()).put(encoded).flip();
         batchAt = frame.limit() - batch.sizeInBytes();
@@ -82,8 +76,7 @@ public final class EncodedProduce {
 
     /** Waits for the response to the oldest request, and returns its base offset. A refusal is the exception of its Kafka error code. */
     public static long awaitAcknowledgement(WireConnection connection) throws IOException {
-        ProduceResponseData response = connection.receive(new ProduceResponseData(), VERSION);
-        var result = response.responses().iterator().next().partitionResponses().getFirst();
+        var result = LeaderClient.onlyResult(connection.receive(new ProduceResponseData(), VERSION));
         if (result.errorCode() != Errors.NONE.code()) {
             throw Errors.forCode(result.errorCode()).exception(result.errorMessage());
         }

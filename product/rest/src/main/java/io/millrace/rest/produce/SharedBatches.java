@@ -5,6 +5,7 @@ import static java.util.concurrent.CompletableFuture.completedFuture;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.ForwardedUser;
+import io.millrace.protocol.LeaderClient;
 import io.millrace.rest.FencingWatch;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.RequestWrite.Part;
@@ -14,6 +15,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,16 +29,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.message.ProduceRequestData;
-import org.apache.kafka.common.message.ProduceRequestData.PartitionProduceData;
-import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
-import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.BatchIndexAndErrorMessage;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
-import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.DefaultRecordBatch;
@@ -48,9 +44,6 @@ import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
  * wait for no timer: only for the end of the event loop's round, or for an earlier batch of their partition. Owned by one event loop.
  */
 final class SharedBatches {
-    /** The first flexible version. It has topic names, and the errors of single records. */
-    private static final short VERSION = 9;
-
     private static final int IN_FLIGHT_MAX = 2;
     private static final int REQUEST_BYTES_MAX = 1 << 20;
     private static final int RETRY_MS = 100;
@@ -159,10 +152,8 @@ final class SharedBatches {
     }
 
     private void send(int leader, List<Batch> batches) {
-        CompletableFuture<Map<Integer, PartitionProduceResponse>> response = completedFuture(batches)
-                .thenCompose(all -> produce(leader, all))
-                .thenApply(data -> data.responses().iterator().next().partitionResponses().stream()
-                        .collect(Collectors.toMap(PartitionProduceResponse::index, each -> each)));
+        CompletableFuture<Map<Integer, PartitionProduceResponse>> response =
+                completedFuture(batches).thenCompose(all -> produce(leader, all));
         FencingWatch.start(response, leader, image, eventLoop);
         var _ = response.whenCompleteAsync(
                 (results, failure) -> {
@@ -180,38 +171,31 @@ final class SharedBatches {
                 eventLoop);
     }
 
-    private static CompletableFuture<ProduceResponseData> produce(int leader, List<Batch> batches) {
+    private static CompletableFuture<Map<Integer, PartitionProduceResponse>> produce(int leader, List<Batch> batches) {
         int bytes = batches.stream().mapToInt(Batch::bytesWithHeader).sum();
         ByteBuf memory = PooledByteBufAllocator.DEFAULT.directBuffer(bytes);
         try {
-            return batches.getFirst()
-                    .first()
-                    .requests
-                    .send(leader, ApiKeys.PRODUCE, VERSION, request(batches, memory), new ProduceResponseData());
+            RequestWrite first = batches.getFirst().first();
+            return new LeaderClient(first.requests, leader)
+                    .produce(first.topic.name(), encode(batches, memory), RequestWrite.TIMEOUT_MS);
         } finally {
             memory.release();
         }
     }
 
-    private static ProduceRequestData request(List<Batch> batches, ByteBuf memory) {
+    private static Map<Integer, MemoryRecords> encode(List<Batch> batches, ByteBuf memory) {
         int start = 0;
-        var topic =
-                new TopicProduceData().setName(batches.getFirst().first().topic.name());
+        Map<Integer, MemoryRecords> byPartition = new LinkedHashMap<>();
         for (Batch batch : batches) {
             ByteBuffer buffer = memory.nioBuffer(start, batch.bytesWithHeader());
             start += batch.bytesWithHeader();
             try (MemoryRecordsBuilder builder =
                     MemoryRecords.builder(buffer, Compression.NONE, TimestampType.CREATE_TIME, 0)) {
                 batch.parts().forEach(part -> part.next.forEach(entry -> builder.append(entry.content)));
-                topic.partitionData()
-                        .add(new PartitionProduceData()
-                                .setIndex(batch.queue().target.id())
-                                .setRecords(builder.build()));
+                byPartition.put(batch.queue().target.id(), builder.build());
             }
         }
-        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(RequestWrite.TIMEOUT_MS);
-        request.topicData().add(topic);
-        return request;
+        return byPartition;
     }
 
     private void answered(Batch batch, PartitionProduceResponse result) {

@@ -4,7 +4,8 @@ import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.protocol.StrictFetchLimitField;
+import io.millrace.protocol.LeaderClient;
+import io.millrace.protocol.LeaderClient.Position;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.poll.PollSteps;
 import java.io.IOException;
@@ -12,30 +13,17 @@ import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
-import org.apache.kafka.common.message.FetchRequestData;
-import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
-import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
-import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.message.ListOffsetsRequestData;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
-import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
-import org.apache.kafka.common.message.ListOffsetsResponseData;
-import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** Asks the leaders of a topic for committed records and offsets, as a user. Blocks for the response, but never waits for new records. */
 record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
-    /** The first version with topic ids. */
-    private static final short FETCH_VERSION = 13;
-
-    private static final short LIST_OFFSETS_VERSION = 7;
-
     /** Only a fetch that may wait starts a download from tiered storage. */
     private static final int DOWNLOAD_WAIT_MS = 20;
 
@@ -54,30 +42,20 @@ record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
      */
     List<PartitionData> fetch(List<Integer> partitions, ReadCursor cursor, int bytesMax) throws IOException {
         int leader = requireLeader(partitions.getFirst());
-        var wanted = new FetchTopic().setTopicId(topic.id());
-        partitions.forEach(partition -> wanted.partitions()
-                .add(StrictFetchLimitField.addTo(new FetchPartition())
-                        .setPartition(partition)
-                        .setCurrentLeaderEpoch(leaderEpoch(partition))
-                        .setLastFetchedEpoch(cursor.leaderEpoch(partition))
-                        .setFetchOffset(cursor.offset(partition))
-                        .setPartitionMaxBytes(bytesMax)));
-        var request = new FetchRequestData()
-                .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
-                .setMaxWaitMs(DOWNLOAD_WAIT_MS)
-                .setMaxBytes(bytesMax)
-                .setTopics(List.of(wanted));
-        FetchResponseData response = ask(leader, ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData());
-        if (response.responses().isEmpty()) {
+        List<Position> positions = partitions.stream()
+                .map(each -> new Position(each, cursor.offset(each), leaderEpoch(each), cursor.leaderEpoch(each)))
+                .toList();
+        var fetched = ask(leader, client -> client.fetchCommitted(topic.id(), positions, bytesMax, DOWNLOAD_WAIT_MS));
+        if (fetched.isEmpty()) {
             throw new IOException("Broker " + leader + " has throttled or rejected the fetch");
         }
-        return response.responses().getFirst().partitions();
+        return fetched;
     }
 
     /** @throws IOException if the partition has an error */
     ByteBuffer records(PartitionData data) throws IOException {
         requireNone(data.partitionIndex(), data.errorCode());
-        return data.records() instanceof MemoryRecords records ? records.buffer() : ByteBuffer.allocate(0);
+        return LeaderClient.records(data);
     }
 
     /** Finds a start point in each partition. */
@@ -104,35 +82,24 @@ record CommittedReads(RestCall call, PollSteps steps, TopicImage topic) {
 
     private Map<Integer, Long> list(List<Integer> partitions, long timestamp, IsolationLevel isolation)
             throws IOException {
-        var wanted = new ListOffsetsTopic().setName(topic.name());
-        partitions.forEach(partition -> wanted.partitions()
-                .add(new ListOffsetsPartition()
-                        .setPartitionIndex(partition)
-                        .setCurrentLeaderEpoch(leaderEpoch(partition))
-                        .setTimestamp(timestamp)));
-        var request = new ListOffsetsRequestData()
-                .setReplicaId(ListOffsetsRequest.CONSUMER_REPLICA_ID)
-                .setIsolationLevel(isolation.id())
-                .setTopics(List.of(wanted));
-        var response = ask(
+        List<TopicPartition> ids = partitions.stream()
+                .map(each -> new TopicPartition(topic.name(), each))
+                .toList();
+        var results = ask(
                 requireLeader(partitions.getFirst()),
-                ApiKeys.LIST_OFFSETS,
-                LIST_OFFSETS_VERSION,
-                request,
-                new ListOffsetsResponseData());
+                client -> client.listOffsets(ids, timestamp, isolation, id -> leaderEpoch(id.partition())));
         Map<Integer, Long> offsets = new HashMap<>();
-        for (var found : response.topics().getFirst().partitions()) {
+        for (var found : results.values()) {
             requireNone(found.partitionIndex(), found.errorCode());
             offsets.put(found.partitionIndex(), found.offset());
         }
         return offsets;
     }
 
-    private <T extends ApiMessage> T ask(int leader, ApiKeys key, short version, ApiMessage request, T response)
-            throws IOException {
+    private <T> T ask(int leader, Function<LeaderClient, CompletableFuture<T>> request) throws IOException {
         try {
             steps.requireResponsive(leader);
-            return steps.await(leader, call.requests().send(leader, key, version, request, response));
+            return steps.await(leader, request.apply(new LeaderClient(call.requests(), leader)));
         } catch (IOException e) {
             throw new IOException("Broker " + leader + " does not answer: " + e.getMessage(), e);
         }

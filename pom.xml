@@ -226,6 +226,12 @@
         <type>test-jar</type>
       </dependency>
       <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-registry</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
@@ -361,6 +367,12 @@
         <groupId>com.google.protobuf</groupId>
         <artifactId>protobuf-java</artifactId>
         <version>4.36.2</version>
+      </dependency>
+      <!-- Its generated classes need protobuf-java in at least the version that its pom names -->
+      <dependency>
+        <groupId>io.opentelemetry.proto</groupId>
+        <artifactId>opentelemetry-proto</artifactId>
+        <version>1.11.0-alpha</version>
       </dependency>
       <dependency>
         <groupId>org.apache.avro</groupId>

@@ -176,12 +176,12 @@ class LayersTest {
                 "console\\.(view|topics|records|groups|cluster|access|schemas)\\..*",
                 "formats\\..*",
                 "network\\.user\\.ThrottledException",
-                "protocol\\.(RecordBatchFormat|operation\\..*|records\\..*)",
+                "protocol\\.(RecordBatchFormat|LeaderClient|operation\\..*|records\\..*)",
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "broker\\.verdict\\..*",
                 "broker\\.api\\.share\\.GroupRedrive.*",
-                "metadata\\.repair\\.(MovePlan|MoveRequest).*",
+                "metadata\\.move\\.(MovePlan|MoveRequest).*",
                 "broker\\.admin\\.(Move|CancelMoves|DescribeMoves)Operation.*",
                 "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals))",
                 "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow)",
@@ -231,6 +231,16 @@ class LayersTest {
                 .dependOnClassesThat(resideInAnyPackage("org.apache.kafka.clients..")
                         .and(not(name("org.apache.kafka.clients.admin.AlterConfigOp$OpType")))
                         .and(not(name("org.apache.kafka.clients.admin.ScramMechanism"))))
+                .check(CLASSES);
+    }
+
+    @Test
+    void nothingUsesTheLibrariesThatKafkaShades() {
+        noClasses()
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.apache.kafka.shaded..")
+                .because("any release of Kafka can change or remove them")
                 .check(CLASSES);
     }
 

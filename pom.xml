@@ -226,6 +226,12 @@
         <type>test-jar</type>
       </dependency>
       <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-http</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>

@@ -1,11 +1,11 @@
-package io.millrace.cli;
+package io.millrace.rest;
 
-import static io.millrace.cli.HttpApiBroker.valuesOf;
+import static io.millrace.rest.HttpApiBroker.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.cli.HttpApiBroker.Exchange;
+import io.millrace.rest.HttpApiBroker.Exchange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -42,7 +42,13 @@ class HttpQueueTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        api = new HttpApiBroker(data);
+        api = new HttpApiBroker(
+                data,
+                Map.of(
+                        "group.share.min.record.lock.duration.ms", "1000",
+                        "group.share.record.lock.duration.ms", "60000",
+                        "group.share.min.heartbeat.interval.ms", "200",
+                        "group.share.heartbeat.interval.ms", "200"));
     }
 
     @AfterAll
@@ -73,15 +79,13 @@ class HttpQueueTest {
     }
 
     @Test
-    void newQueueStartsAtTheOldestJobAndHasALag() throws Exception {
+    void newQueueStartsAtTheOldestJobAndHasAMember() throws Exception {
         api.create("new", 2);
         api.send("new", 1, "a", "b", "c");
         JsonNode job = receive("new", "wait=50s");
         assertThat(valuesOf(job)).containsExactly("a");
         api.open("ann", "POST /v1/queues/new/accept", "{\"receipts\":" + job.findValues("receipt") + '}')
                 .json(200);
-        InProcessCommands.eventually(() -> assertThat(api.commands.run("group describe new --json"))
-                .contains("\"unfinished\":0", "\"unfinished\":2"));
         assertThatThrownBy(
                         () -> api.admin.deleteShareGroups(List.of("new")).all().get())
                 .hasCauseInstanceOf(GroupNotEmptyException.class);

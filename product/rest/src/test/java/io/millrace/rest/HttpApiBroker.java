@@ -1,17 +1,29 @@
-package io.millrace.cli;
+package io.millrace.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.server.BrokerServer;
+import io.millrace.formats.registry.RegistryRequest;
+import io.millrace.formats.registry.RegistryResponse;
+import io.millrace.http.ConnectionBudget;
+import io.millrace.http.HttpLimits;
+import io.millrace.http.HttpLogins;
+import io.millrace.http.HttpPort;
+import io.millrace.http.HttpSecurity;
+import io.millrace.http.PasswordLogins;
+import io.millrace.http.ProxySettings;
+import io.millrace.http.RequestGuard;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.network.StandaloneBroker;
+import io.millrace.rest.routes.RouteTable;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +31,6 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -34,54 +45,70 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A broker in this JVM whose HTTP API has logins and ACLs. The user ann may read all topics and groups. */
+/** The HTTP API on a broker in this JVM, with logins, ACLs and an empty registry. The user ann may read all topics and groups. */
 final class HttpApiBroker implements AutoCloseable {
+    static final String PASSWORD = "secret";
+
+    private static final String HOST = "127.0.0.1";
     private static final JsonMapper JSON = new JsonMapper();
+    private static final int DESCRIPTORS = 1_024;
     private static final int PATIENCE_MS = 90_000;
 
     final Admin admin;
     final KafkaProducer<String, String> producer;
-    final InProcessCommands commands;
-    private final BrokerServer broker;
+    final RouteTable routes;
+    private final StandaloneBroker broker;
+    private final HttpPort port;
+    private final InetSocketAddress address;
 
-    HttpApiBroker(Path data) throws Exception {
-        broker = InProcessCommands.broker(
-                data,
-                Map.of(
-                        "listen",
-                        "SASL_PLAINTEXT://127.0.0.1:0,PLAINTEXT://127.0.0.1:0",
-                        "http.listen",
-                        "127.0.0.1:0",
-                        "super.users",
-                        "User:ANONYMOUS",
-                        "group.share.min.record.lock.duration.ms",
-                        "1000",
-                        "group.share.record.lock.duration.ms",
-                        "60000",
-                        "log.cleaner.backoff.ms",
-                        "100"));
+    HttpApiBroker(Path data, Map<String, String> settings) throws Exception {
+        Map<String, String> all = new HashMap<>(settings);
+        all.put("super.users", "User:ANONYMOUS;User:admin");
+        broker = new StandaloneBroker(data, all);
+        MetadataLog metadata = broker.metadata();
+        routes = new RouteTable(new RestSources(
+                broker.users(),
+                metadata,
+                _ -> HttpApiBroker::emptyRegistry,
+                topic -> broker.config()
+                        .topicValues(metadata.image(), topic)
+                        .intValue(TopicConfig.MAX_MESSAGE_BYTES_CONFIG),
+                () -> broker.config().autoCreatesTopics(metadata.image()),
+                RestSettings.of(broker.config().brokerValues(metadata.image()))));
+        PasswordLogins passwords = broker::checkPassword;
+        var logins = new HttpLogins(new HttpSecurity(null, passwords, 0), metadata::image);
+        var anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+        var budget = new ConnectionBudget(
+                Runtime.getRuntime().maxMemory(),
+                change -> broker.users().network().addHttpConnections(change, DESCRIPTORS));
+        port = new HttpPort("http", anyPort, HttpLimits.of(anyPort), 1, budget);
+        address = port.listen(
+                null, routes.service(new RequestGuard(HOST, false, ProxySettings.of("", true, false)), logins));
         admin = Admin.create(client(Map.of()));
         producer = producer(Map.of("linger.ms", 60_000, "batch.size", 1 << 19));
-        commands = new InProcessCommands(
-                "--timeout 60 --bootstrap " + client(Map.of()).get("bootstrap.servers"));
         addUser("ann");
         allow("ann", ResourceType.TOPIC, "*");
         allow("ann", ResourceType.GROUP, "*");
     }
 
+    private static RegistryResponse emptyRegistry(RegistryRequest request) {
+        return request.target().startsWith("/schemas/")
+                ? new RegistryResponse(404, "{\"error_code\":40403,\"message\":\"Schema not found\"}")
+                : new RegistryResponse(404, "{\"error_code\":40401,\"message\":\"Subject not found\"}");
+    }
+
+    String url() {
+        return "http://" + HOST + ':' + address.getPort();
+    }
+
     Map<String, Object> client(Map<String, Object> settings) {
-        Map<String, Object> all = new HashMap<>(settings);
-        all.put(
-                "bootstrap.servers",
-                "127.0.0.1:"
-                        + Objects.requireNonNull(broker.addresses().get("PLAINTEXT"))
-                                .getPort());
-        return all;
+        return broker.client(settings);
     }
 
     KafkaProducer<String, String> producer(Map<String, Object> settings) {
@@ -90,7 +117,7 @@ final class HttpApiBroker implements AutoCloseable {
 
     void addUser(String name) throws Exception {
         var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
-        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(name, credential, "secret")))
+        admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(name, credential, PASSWORD)))
                 .all()
                 .get();
     }
@@ -120,15 +147,13 @@ final class HttpApiBroker implements AutoCloseable {
 
     /** Sends a request as HTTP/1.0, whose response has no chunks. */
     Exchange open(String user, String request, String body, String... headers) throws IOException {
-        var socket = new Socket(
-                InetAddress.getLoopbackAddress(),
-                URI.create(broker.httpUrl().orElseThrow()).getPort());
+        var socket = new Socket(address.getAddress(), address.getPort());
         socket.setSoTimeout(PATIENCE_MS);
         List<String> lines = new ArrayList<>(List.of(
                 request + " HTTP/1.0",
                 "Host: 127.0.0.1:" + socket.getPort(),
                 "Content-Length: " + body.length(),
-                "Authorization: Basic " + Base64.getEncoder().encodeToString((user + ":secret").getBytes(UTF_8))));
+                "Authorization: Basic " + Base64.getEncoder().encodeToString((user + ':' + PASSWORD).getBytes(UTF_8))));
         lines.addAll(List.of(headers));
         socket.getOutputStream().write((String.join("\r\n", lines) + "\r\n\r\n" + body).getBytes(UTF_8));
         return new Exchange(socket, new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8)));
@@ -188,6 +213,7 @@ final class HttpApiBroker implements AutoCloseable {
     public void close() {
         producer.close(Duration.ZERO);
         admin.close();
+        port.close();
         broker.close();
     }
 }

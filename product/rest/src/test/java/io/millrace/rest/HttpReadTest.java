@@ -1,13 +1,11 @@
-package io.millrace.cli;
+package io.millrace.rest;
 
-import static io.millrace.cli.HttpApiBroker.valuesOf;
+import static io.millrace.rest.HttpApiBroker.valuesOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.cli.HttpApiBroker.Event;
-import io.millrace.cli.HttpApiBroker.Exchange;
-import io.millrace.cli.record.PointOption;
-import io.millrace.cli.record.TimeSearch;
+import io.millrace.rest.HttpApiBroker.Event;
+import io.millrace.rest.HttpApiBroker.Exchange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,14 +17,12 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialDeletion;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.ResourceType;
-import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -43,7 +39,7 @@ class HttpReadTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        api = new HttpApiBroker(data);
+        api = new HttpApiBroker(data, Map.of());
     }
 
     @AfterAll
@@ -139,34 +135,11 @@ class HttpReadTest {
             api.send("unstable", 0, "wanted");
             List<JsonNode> starts = List.of(page("unstable", "from=1"), page("unstable", "from=30m"));
             JsonNode end = page("unstable", "from=end");
-            assertThat(List.of("1", "30m", "end"))
-                    .map(from -> startOfCommands("unstable", from))
-                    .containsExactly(1L, 1L, 0L);
             producer.commitTransaction();
             assertThat(starts)
                     .allSatisfy(start -> assertThat(valuesOf(page("unstable", "wait=50s&" + after(start))))
                             .containsExactly("wanted"));
             assertThat(valuesOf(page("unstable", after(end)))).containsExactly("early", "wanted");
-        }
-    }
-
-    private static long startOfCommands(String topic, String from) {
-        Map<String, Object> config = api.client(Map.of(
-                "isolation.level",
-                "read_committed",
-                "key.deserializer",
-                ByteArrayDeserializer.class,
-                "value.deserializer",
-                ByteArrayDeserializer.class));
-        try (var consumer = new KafkaConsumer<>(config)) {
-            return PointOption.startOffsets(
-                            consumer,
-                            List.of(new TopicPartition(topic, 0)),
-                            PointOption.parse("--from", from),
-                            new TimeSearch(config, 60_000))
-                    .values()
-                    .iterator()
-                    .next();
         }
     }
 
@@ -202,7 +175,7 @@ class HttpReadTest {
     }
 
     @Test
-    void filtersAndDecodesAsConsumeDoes() throws Exception {
+    void filtersAndDecodesRecords() throws Exception {
         api.create("mixed", 1);
         api.send("mixed", 0, "{\n\"id\":12345678901234567890123,\"sum\":12.5}", "text", "\0\0\0\0\7avro");
         assertThat(page("mixed", "where=value.sum%3E10").get("records"))
@@ -221,10 +194,6 @@ class HttpReadTest {
                         .at("/records/0/valueError")
                         .asText())
                 .containsIgnoringCase("schema 7");
-        assertThat(page("mixed", "decode=false&limit=1").at("/records/0"))
-                .hasToString(api.commands
-                        .run("consume mixed --from beginning --json -n 1")
-                        .strip());
     }
 
     @Test

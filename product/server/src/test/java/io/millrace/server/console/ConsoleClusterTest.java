@@ -3,6 +3,7 @@ package io.millrace.server.console;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.http.ConsoleClient;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.RequestFrame;
 import io.millrace.server.BrokerServer;
@@ -55,13 +56,13 @@ class ConsoleClusterTest {
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        BrokerServer own = ConsoleClient.startBroker(
+        BrokerServer own = ConsoleBrokers.start(
                 data.resolve("own"),
                 Map.of("offsets.topic.num.partitions", "2", "offsets.topic.replication.factor", "1"));
         LEADERS.put("own", own);
         bootstrap = "127.0.0.1:" + port(own);
-        LEADERS.put("other", ConsoleClient.startBroker(data.resolve("other"), Map.of("join", bootstrap)));
-        console = ConsoleClient.of(HTTP, "http", own);
+        LEADERS.put("other", ConsoleBrokers.start(data.resolve("other"), Map.of("join", bootstrap)));
+        console = ConsoleBrokers.client(HTTP, "http", own);
         console.awaitText("overview", "'running':2");
         // Brokers accept forwarded users once they have agreed on their key.
         await().atMost(ConsoleClient.PATIENCE)

@@ -1,5 +1,6 @@
 package io.millrace.server.console;
 
+import io.millrace.http.ConsoleClient;
 import io.millrace.server.BrokerServer;
 import io.millrace.server.ProgramVersion;
 import java.net.http.HttpClient;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ConsoleMaintenanceTest {
     @Test
     void showsABrokerInMaintenance(@TempDir Path data) throws Exception {
-        try (BrokerServer broker = ConsoleClient.startBroker(data, Map.of());
+        try (BrokerServer broker = ConsoleBrokers.start(data, Map.of());
                 HttpClient http = HttpClient.newHttpClient();
                 Admin admin = Admin.create(Map.<String, Object>of(
                         "bootstrap.servers",
@@ -26,7 +27,7 @@ class ConsoleMaintenanceTest {
                     new ConfigResource(ConfigResource.Type.TOPIC, "millrace:maintenance:start:" + broker.brokerId());
             admin.incrementalAlterConfigs(Map.of(start, List.of())).all().get();
 
-            ConsoleClient console = ConsoleClient.of(http, "http", broker);
+            ConsoleClient console = ConsoleBrokers.client(http, "http", broker);
             console.awaitText("overview", "is in maintenance since");
             console.awaitText("cluster", "'maintenance':true");
             console.awaitText(

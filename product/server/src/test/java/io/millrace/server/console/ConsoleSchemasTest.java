@@ -10,6 +10,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.http.ConsoleClient;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.net.URLEncoder;
@@ -65,8 +66,8 @@ class ConsoleSchemasTest {
     private static ConsoleClient startCluster(String name, Path data, Map<String, String> settings) throws Exception {
         Map<String, String> all = new HashMap<>(settings);
         all.put("listen", "SASL_PLAINTEXT://127.0.0.1:0");
-        BROKERS.add(ConsoleClient.startBroker(data.resolve(name), all));
-        ADMINS.put(name, ConsoleClient.of(HTTP, "http", BROKERS.getLast()).logIn("admin"));
+        BROKERS.add(ConsoleBrokers.start(data.resolve(name), all));
+        ADMINS.put(name, ConsoleBrokers.client(HTTP, "http", BROKERS.getLast()).logIn("admin"));
         return admin(name);
     }
 
@@ -216,8 +217,8 @@ class ConsoleSchemasTest {
     void reportsThatTheExternalRegistryRefusesTheConsole(@TempDir Path data) throws Exception {
         Map<String, String> withoutLogin =
                 Map.of("console.schema.registry.url", admin("own").root() + "/registry");
-        try (BrokerServer broker = ConsoleClient.startBroker(data, withoutLogin)) {
-            assertThat(ConsoleClient.of(HTTP, "http", broker).send("subjects", ""))
+        try (BrokerServer broker = ConsoleBrokers.start(data, withoutLogin)) {
+            assertThat(ConsoleBrokers.client(HTTP, "http", broker).send("subjects", ""))
                     .startsWith("503")
                     .contains("refuses the console's login", "console.schema.registry.*");
         }
@@ -227,7 +228,7 @@ class ConsoleSchemasTest {
     void keepsTheLoginOfTheExternalRegistrySecret(@TempDir Path data) throws Exception {
         String url = admin("own").root() + "/registry";
         assertThat(admin("external").get("broker-config")).contains(url).doesNotContain(ConsoleClient.PASSWORD);
-        assertThatThrownBy(() -> ConsoleClient.startBroker(
+        assertThatThrownBy(() -> ConsoleBrokers.start(
                         data, Map.of("console.schema.registry.url", url.replace("://", "://user:secret@"))))
                 .hasMessageContaining("console.schema.registry.basic.auth.user.info")
                 .hasMessageNotContaining("secret");

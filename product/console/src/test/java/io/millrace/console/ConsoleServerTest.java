@@ -1,12 +1,11 @@
-package io.millrace.server.console;
+package io.millrace.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.millrace.server.BrokerServer;
+import io.millrace.http.ConsoleClient;
 import java.net.URLEncoder;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
@@ -33,31 +32,28 @@ import org.junit.jupiter.api.io.TempDir;
 /** Sends the requests of the pages to a broker. */
 @Timeout(120)
 class ConsoleServerTest {
-    private static final HttpClient HTTP = HttpClient.newHttpClient();
-    private static BrokerServer broker;
+    private static ConsoleBroker broker;
     private static ConsoleClient console;
 
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
-        broker = ConsoleClient.startBroker(
+        broker = ConsoleBroker.withoutLogins(
                 data,
                 Map.of(
-                        "share.coordinator.state.topic.num.partitions", "1",
                         "group.share.min.heartbeat.interval.ms", "200",
                         "group.share.heartbeat.interval.ms", "200"));
-        console = ConsoleClient.of(HTTP, "http", broker);
+        console = broker.client();
     }
 
     @AfterAll
     static void close() {
         broker.close();
-        HTTP.close();
     }
 
     @Test
     void servesPagesThatRunNoForeignScripts() throws Exception {
         HttpResponse<String> page =
-                HTTP.send(HttpRequest.newBuilder(console.root()).build(), BodyHandlers.ofString());
+                console.http().send(HttpRequest.newBuilder(console.root()).build(), BodyHandlers.ofString());
         assertThat(page.statusCode()).isEqualTo(200);
         assertThat(page.body()).contains("<title>Millrace</title>").doesNotContain("<script>");
         assertThat(page.headers().firstValue("Content-Security-Policy").orElseThrow())
@@ -124,7 +120,7 @@ class ConsoleServerTest {
         console.post("produce", "{'topic':'assigned','value':'v'}");
         Map<String, Object> config = Map.of(
                 "bootstrap.servers",
-                bootstrap(),
+                broker.bootstrap(),
                 "group.id",
                 "starting",
                 "group.protocol",
@@ -194,7 +190,12 @@ class ConsoleServerTest {
         assertThat(console.get("group-config?group=workers")).contains("'earliest','own':true");
         String reset = "{'group':'workers','topic':'jobs','to':'shift','value':2,'apply':true}";
         Map<String, Object> config = Map.of(
-                "bootstrap.servers", bootstrap(), "group.id", "workers", "share.acknowledgement.mode", "explicit");
+                "bootstrap.servers",
+                broker.bootstrap(),
+                "group.id",
+                "workers",
+                "share.acknowledgement.mode",
+                "explicit");
         try (var member = new KafkaShareConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
             member.subscribe(List.of("jobs"));
             await().atMost(ConsoleClient.PATIENCE)
@@ -213,17 +214,13 @@ class ConsoleServerTest {
         assertThat(console.send("delete-group", "{'group':'workers'}")).contains("There is no group workers");
     }
 
-    private static String bootstrap() {
-        return "127.0.0.1:" + broker.addresses().values().iterator().next().getPort();
-    }
-
     /** Partition 0 has most records, and partition 2 only old ones. Each value is the record's timestamp. */
     @Test
     void pagesBackThroughAllPartitionsByTime() throws Exception {
         console.createTopic("history", 3);
         long firstMs = System.currentTimeMillis() - 1_000;
         try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap()), new StringSerializer(), new StringSerializer())) {
+                Map.of("bootstrap.servers", broker.bootstrap()), new StringSerializer(), new StringSerializer())) {
             for (int i = 0; i < 400; i++) {
                 int partition = i < 30 ? 2 : i % 7 == 0 ? 1 : 0;
                 var _ = producer.send(new ProducerRecord<>("history", partition, firstMs + i, null, "[" + i + "]"));
@@ -243,7 +240,7 @@ class ConsoleServerTest {
         console.createTopic("replayed", 1);
         long firstMs = System.currentTimeMillis() - 60_000;
         try (var producer = new KafkaProducer<>(
-                Map.of("bootstrap.servers", bootstrap(), "transactional.id", "replay"),
+                Map.of("bootstrap.servers", broker.bootstrap(), "transactional.id", "replay"),
                 new StringSerializer(),
                 new StringSerializer())) {
             producer.initTransactions();

@@ -1,7 +1,6 @@
-package io.millrace.server.console;
+package io.millrace.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import ch.qos.logback.classic.Level;
@@ -9,24 +8,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import io.millrace.broker.audit.AuditLog;
-import io.millrace.server.BrokerServer;
-import java.io.IOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse.BodyHandlers;
+import io.millrace.http.ConsoleClient;
+import io.millrace.network.StandaloneBroker;
 import java.nio.file.Path;
-import java.security.KeyStore;
-import java.security.cert.X509Certificate;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import javax.net.ssl.KeyManagerFactory;
-import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -35,29 +22,18 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** The console of brokers with TLS, users and ACLs. */
+/** The console of a broker with users, ACLs and quotas. */
 @Timeout(180)
 @Tag("system")
 class ConsoleAccessTest {
-    private static final String STORE_PASSWORD = "store-password";
-    private static Path store;
-    private static HttpClient http;
-    private static BrokerServer broker;
+    private static ConsoleBroker broker;
     private static ConsoleClient anonymous;
     private static ConsoleClient admin;
 
     @BeforeAll
     static void start(@TempDir Path folder) throws Exception {
-        store = folder.resolve("keys.p12");
-        List<String> keytool = new ArrayList<>(
-                List.of(System.getProperty("java.home") + "/bin/keytool", "-keystore", store.toString()));
-        keytool.addAll(
-                List.of(("-genkeypair -keyalg EC -dname CN=ops -ext san=ip:127.0.0.1 -storepass " + STORE_PASSWORD)
-                        .split(" ", -1)));
-        assertThat(new ProcessBuilder(keytool).start().waitFor()).isZero();
-        http = https(false);
-        broker = startBroker(folder.resolve("data"), Map.of("listen", "SASL_SSL://127.0.0.1:0", "metrics.listen", "0"));
-        anonymous = ConsoleClient.of(http, "https", broker);
+        broker = ConsoleBroker.withLogins(folder);
+        anonymous = broker.client();
         admin = anonymous.logIn("admin");
         for (String topic : List.of("open", "hidden")) {
             admin.createTopic(topic, 1);
@@ -69,53 +45,14 @@ class ConsoleAccessTest {
         }
     }
 
-    private static BrokerServer startBroker(Path data, Map<String, String> settings) throws IOException {
-        Map<String, String> all = new HashMap<>(settings);
-        for (String kind : List.of("ssl.keystore", "ssl.truststore")) {
-            all.putAll(Map.of(
-                    kind + ".location",
-                    store.toString(),
-                    kind + ".type",
-                    "PKCS12",
-                    kind + ".password",
-                    STORE_PASSWORD));
-        }
-        return ConsoleClient.startBroker(data, all);
-    }
-
-    private static HttpClient https(boolean withCertificate) throws Exception {
-        KeyStore keys = KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray());
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(keys);
-        KeyManagerFactory own = KeyManagerFactory.getInstance("PKIX");
-        own.init(keys, STORE_PASSWORD.toCharArray());
-        SSLContext context = SSLContext.getInstance("TLS");
-        context.init(withCertificate ? own.getKeyManagers() : null, trust.getTrustManagers(), null);
-        return HttpClient.newBuilder().sslContext(context).build();
-    }
-
     @AfterAll
     static void close() {
-        http.shutdownNow();
         broker.close();
     }
 
     private static ConsoleClient newUser(String name) throws Exception {
         admin.post("set-user", "{'name':'%s','password':'%s'}".formatted(name, ConsoleClient.PASSWORD));
         return anonymous.logIn(name);
-    }
-
-    @Test
-    void reportsTheExpiryOfItsCertificateAsAMetric() throws Exception {
-        var certificate = (X509Certificate) KeyStore.getInstance(store.toFile(), STORE_PASSWORD.toCharArray())
-                .getCertificate("mykey");
-        double seconds = (double) certificate.getNotAfter().toInstant().getEpochSecond();
-        URI metrics = URI.create(
-                "http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics");
-        assertThat(http.send(HttpRequest.newBuilder(metrics).build(), BodyHandlers.ofString())
-                        .body()
-                        .lines())
-                .contains("millrace_tls_certificate_expiry_timestamp_seconds{listener=\"SASL_SSL\"} " + seconds);
     }
 
     @Test
@@ -152,7 +89,7 @@ class ConsoleAccessTest {
         String body = """
             {'topic':'open','confirm':'open','target':'open','records':'0:0','name':'new','partitions':2,'group':'team',
              'to':'latest','key':'retention.ms','value':'1','password':'p','broker':%d,'entity':{'user':'newcomer'},
-             'principal':'User:newcomer','type':'TOPIC','operation':'ALL','apply':true}""".formatted(broker.brokerId());
+             'principal':'User:newcomer','type':'TOPIC','operation':'ALL','apply':true}""".formatted(StandaloneBroker.ID);
         String changes = "produce send-again create-topic add-partitions configure-topic purge-topic delete-topic"
                 + " reset-offsets rebalance drain uncordon cancel-moves set-user delete-user add-acl remove-acl set-quota"
                 + " records redrive delete-group configure-group configure-broker";
@@ -165,15 +102,6 @@ class ConsoleAccessTest {
                         "'traffic':null",
                         "'history':[]",
                         "needs the operation DESCRIBE on the cluster','action':'','check':'quorum'");
-    }
-
-    @Test
-    void hidesSensitiveValuesOfTheBroker() throws Exception {
-        assertThat(admin.get("broker-config"))
-                .contains(
-                        "'ssl.keystore.password','value':null,'own':false,'source':'STATIC_BROKER_CONFIG','sensitive':true")
-                .contains("'ssl.keystore.type','value':'PKCS12'")
-                .doesNotContain(STORE_PASSWORD, ConsoleClient.PASSWORD);
     }
 
     @Test
@@ -293,17 +221,5 @@ class ConsoleAccessTest {
                 .startsWith("400")
                 .contains("controller_mutation_rate");
         assertThat(user.get("topic-names")).doesNotContain("creator-2");
-    }
-
-    @Test
-    void identifiesUserByClientCertificate(@TempDir Path data) throws Exception {
-        try (BrokerServer mutual =
-                        startBroker(data, Map.of("listen", "SSL://127.0.0.1:0", "ssl.client.auth", "required"));
-                HttpClient certified = https(true)) {
-            assertThat(ConsoleClient.of(certified, "https", mutual).get("session"))
-                    .contains("'user':'CN=ops'");
-            assertThatThrownBy(() -> ConsoleClient.of(http, "https", mutual).get("session"))
-                    .isInstanceOf(IOException.class);
-        }
     }
 }

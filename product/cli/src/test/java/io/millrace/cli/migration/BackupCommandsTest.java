@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.TransferListener;
-import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.cluster.TransferWarnings;
@@ -16,15 +15,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -104,42 +100,6 @@ class BackupCommandsTest {
         assertThat(target.run("consume orders --share workers --count 1")).isEqualTo("b\n");
     }
 
-    @Test
-    void warnsOfUsersWhoLoseTheirAccessInTheTarget(@TempDir Path directory) throws Exception {
-        try (var open = new LocalCluster(directory.resolve("open"), Map.of());
-                var guarded = new LocalCluster(directory.resolve("guarded"), Map.of("super.users", "User:ANONYMOUS"))) {
-            var user = new UserScramCredentialUpsertion(
-                    "app", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret");
-            open.logs().admin().alterUserScramCredentials(List.of(user)).all().get();
-            open.run("backup " + directory);
-
-            assertThat(guarded.run("restore " + directory)).containsPattern("The target enforces ACLs.*: app");
-            assertThat(open.run("restore " + directory)).doesNotContain("enforces ACLs");
-        }
-    }
-
-    @Test
-    void restoresMoreAclsThanFitIntoOneRequest(@TempDir Path directory) throws Exception {
-        try (var old = new LocalCluster(directory.resolve("old"), Map.of());
-                var fresh = new LocalCluster(directory.resolve("fresh"), Map.of())) {
-            var entry = new AccessControlEntry(
-                    "User:" + "u".repeat(9_000), "*", AclOperation.READ, AclPermissionType.ALLOW);
-            List<AclBinding> acls = IntStream.range(0, 1_000)
-                    .mapToObj(index -> new AclBinding(
-                            new ResourcePattern(ResourceType.TOPIC, "t" + index, PatternType.LITERAL), entry))
-                    .toList();
-            for (List<AclBinding> piece :
-                    Pieces.of(acls, acl -> acl.entry().principal().length())) {
-                old.logs().admin().createAcls(piece).all().get();
-            }
-            old.run("backup " + directory);
-
-            fresh.run("restore " + directory);
-
-            assertThat(policies(fresh).acls()).hasSize(acls.size());
-        }
-    }
-
     private static void setQuotas(LocalCluster cluster, int count) throws Exception {
         var rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1e9);
         List<ClientQuotaAlteration> quotas = IntStream.range(0, count)
@@ -147,44 +107,6 @@ class BackupCommandsTest {
                         new ClientQuotaEntity(Map.of("client-id", "c" + index)), List.of(rate)))
                 .toList();
         cluster.logs().admin().alterClientQuotas(quotas).all().get();
-    }
-
-    private static void commit(LocalCluster cluster, String group, int partitions, int metadataLength)
-            throws Exception {
-        Map<TopicPartition, OffsetAndMetadata> offsets = IntStream.range(0, partitions)
-                .boxed()
-                .collect(Collectors.toMap(
-                        partition -> new TopicPartition("wide", partition),
-                        _ -> new OffsetAndMetadata(0, "m".repeat(metadataLength))));
-        cluster.logs().admin().alterConsumerGroupOffsets(group, offsets).all().get();
-    }
-
-    private static Map<TopicPartition, OffsetAndMetadata> offsets(LocalCluster cluster, String group) throws Exception {
-        return cluster.logs()
-                .admin()
-                .listConsumerGroupOffsets(group)
-                .partitionsToOffsetAndMetadata()
-                .get();
-    }
-
-    @Test
-    void migratesQuotasAndOffsetsInPiecesAndNamesRejectedOffsets(@TempDir Path directory) throws Exception {
-        Map<String, String> lowLimits = Map.of("offset.metadata.max.bytes", "20000", "message.max.bytes", "300000");
-        try (var old = new LocalCluster(directory.resolve("old"), Map.of("offset.metadata.max.bytes", "30000"));
-                var fresh = new LocalCluster(directory.resolve("fresh"), lowLimits)) {
-            old.run("topic create wide --partitions 16");
-            commit(old, "large", 16, 20_000);
-            commit(old, "verbose", 1, 20_001);
-            setQuotas(old, 1_001);
-
-            assertThat(fresh.run(ExitCode.FAILED, "migrate --once --from " + old.bootstrap()))
-                    .contains("The target rejects the offsets of group verbose", "Not ready to switch")
-                    .doesNotContain("group large");
-
-            assertThat(offsets(fresh, "large")).hasSize(16).isEqualTo(offsets(old, "large"));
-            assertThat(offsets(fresh, "verbose")).isEmpty();
-            assertThat(policies(fresh).quotas()).hasSize(1_001);
-        }
     }
 
     @Test
@@ -224,26 +146,6 @@ class BackupCommandsTest {
 
         assertThat(target.run("restore " + directory + " --topic ancient --config retention.ms=60000"))
                 .contains("older than their retention.ms, which the broker deletes: ancient");
-    }
-
-    @Test
-    void abortsTransactionsThatWereOpenDuringTheBackup(@TempDir Path directory) throws Exception {
-        try (var producer = source.producer(Map.of("transactional.id", "open"))) {
-            producer.initTransactions();
-            producer.beginTransaction();
-            producer.send(new ProducerRecord<>("payments", "committed")).get();
-            producer.commitTransaction();
-            producer.beginTransaction();
-            producer.send(new ProducerRecord<>("payments", "open")).get();
-            source.produce("payments", "plain");
-            source.run("backup " + directory + " --topic payments");
-            producer.commitTransaction();
-        }
-
-        target.run("restore " + directory + " --topic payments --verify --config retention.ms=-1");
-
-        assertThat(target.read("payments")).containsExactly("0:committed", "3:plain");
-        assertThat(target.run("config get retention.ms --topic payments")).contains("-1");
     }
 
     @Test

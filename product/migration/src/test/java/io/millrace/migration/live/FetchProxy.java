@@ -1,4 +1,4 @@
-package io.millrace.cli.migration;
+package io.millrace.migration.live;
 
 import java.io.DataInputStream;
 import java.io.DataOutputStream;

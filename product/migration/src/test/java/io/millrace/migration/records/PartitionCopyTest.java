@@ -1,14 +1,9 @@
-package io.millrace.cli.migration;
+package io.millrace.migration.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.migration.records.BatchProgress;
-import io.millrace.migration.records.BatchSource;
-import io.millrace.migration.records.LogComparison;
-import io.millrace.migration.records.PartitionCopy;
-import io.millrace.migration.records.PartitionRange;
-import io.millrace.migration.records.RawBatches;
+import io.millrace.migration.MigrationBroker;
 import io.millrace.protocol.RecordBatchFormat;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -42,11 +37,11 @@ import org.junit.jupiter.api.io.TempDir;
 class PartitionCopyTest {
     private static final BatchProgress IGNORED = (_, _) -> {};
 
-    private LocalCluster target;
+    private MigrationBroker target;
 
     @BeforeAll
     void start(@TempDir Path data) throws IOException {
-        target = new LocalCluster(data, Map.of("log.retention.ms", "-1"));
+        target = new MigrationBroker(data, Map.of("log.retention.ms", "-1"));
     }
 
     @AfterAll
@@ -82,7 +77,7 @@ class PartitionCopyTest {
     }
 
     private PartitionRange create(String topic, long end) {
-        target.run("topic create " + topic);
+        target.create(topic, 1, Map.of());
         return new PartitionRange(new TopicPartition(topic, 0), 0, end, false);
     }
 
@@ -186,9 +181,9 @@ class PartitionCopyTest {
 
     @Test
     void needsThePermissionToAlterTheCluster(@TempDir Path data) throws Exception {
-        try (var guarded =
-                new LocalCluster(data, Map.of("super.users", "User:admin", "allow.everyone.if.no.acl.found", "true"))) {
-            guarded.run("topic create t");
+        try (var guarded = new MigrationBroker(
+                data, Map.of("super.users", "User:admin", "allow.everyone.if.no.acl.found", "true"))) {
+            guarded.create("t", 1, Map.of());
             var cluster = new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL);
             var others = new AccessControlEntry("User:ops", "*", AclOperation.ALTER, AclPermissionType.ALLOW);
             guarded.logs()

@@ -1,0 +1,186 @@
+package io.millrace.migration;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.backup.BackupRun;
+import io.millrace.migration.backup.RestoreRun;
+import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.PolicyReader;
+import io.millrace.migration.cluster.TopicSelection;
+import io.millrace.migration.cluster.TransferReport;
+import io.millrace.migration.cluster.TransferWarnings;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Copies users, ACLs, quotas, group offsets and transactions, with backups and migrations. */
+@Timeout(180)
+@Tag("system")
+class ClusterTransferTest {
+    private static final TopicSelection ALL = new TopicSelection(List.of(), List.of());
+
+    private static String text(TransferReport report) {
+        return report.lines() + " " + report.fields().get("warnings");
+    }
+
+    private static String succeeded(TransferReport report) {
+        assertThat(report.hasFailed()).as(text(report)).isFalse();
+        return text(report);
+    }
+
+    private static void backup(MigrationBroker source, Path directory, TopicSelection topics) {
+        succeeded(new BackupRun(directory.toString(), new SilentListener()).save(source.logs(), topics, true, false));
+    }
+
+    private static String restore(MigrationBroker target, Path directory) {
+        return restore(target, directory, ALL, Map.of());
+    }
+
+    private static String restore(
+            MigrationBroker target, Path directory, TopicSelection topics, Map<String, String> topicConfig) {
+        var settings = new CopySettings(Optional.empty(), Map.of(), true, true);
+        return succeeded(new RestoreRun(directory, new SilentListener())
+                .restore(target.logs(), topics, topicConfig, settings, false));
+    }
+
+    private static ClusterPolicies policies(MigrationBroker cluster) {
+        var warnings = new TransferWarnings(new SilentListener());
+        return new PolicyReader(cluster.logs().admin(), "cluster", true, warnings).read(ClusterPolicies.NONE);
+    }
+
+    private static void setQuotas(MigrationBroker cluster, int count) throws Exception {
+        var rate = new ClientQuotaAlteration.Op("producer_byte_rate", 1e9);
+        List<ClientQuotaAlteration> quotas = IntStream.range(0, count)
+                .mapToObj(index -> new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of("client-id", "c" + index)), List.of(rate)))
+                .toList();
+        cluster.logs().admin().alterClientQuotas(quotas).all().get();
+    }
+
+    @Test
+    void warnsOfUsersWhoLoseTheirAccessInTheTarget(@TempDir Path directory) throws Exception {
+        try (var open = new MigrationBroker(directory.resolve("open"), Map.of());
+                var guarded =
+                        new MigrationBroker(directory.resolve("guarded"), Map.of("super.users", "User:ANONYMOUS"))) {
+            var user = new UserScramCredentialUpsertion(
+                    "app", new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096), "secret");
+            open.logs().admin().alterUserScramCredentials(List.of(user)).all().get();
+            backup(open, directory, ALL);
+
+            assertThat(restore(guarded, directory)).containsPattern("The target enforces ACLs.*: app");
+            assertThat(restore(open, directory)).doesNotContain("enforces ACLs");
+        }
+    }
+
+    @Test
+    void restoresMoreAclsThanFitIntoOneRequest(@TempDir Path directory) throws Exception {
+        try (var old = new MigrationBroker(directory.resolve("old"), Map.of());
+                var fresh = new MigrationBroker(directory.resolve("fresh"), Map.of())) {
+            var entry = new AccessControlEntry(
+                    "User:" + "u".repeat(9_000), "*", AclOperation.READ, AclPermissionType.ALLOW);
+            List<AclBinding> acls = IntStream.range(0, 1_000)
+                    .mapToObj(index -> new AclBinding(
+                            new ResourcePattern(ResourceType.TOPIC, "t" + index, PatternType.LITERAL), entry))
+                    .toList();
+            for (List<AclBinding> piece :
+                    Pieces.of(acls, acl -> acl.entry().principal().length())) {
+                old.logs().admin().createAcls(piece).all().get();
+            }
+            backup(old, directory, ALL);
+
+            restore(fresh, directory);
+
+            assertThat(policies(fresh).acls()).hasSize(acls.size());
+        }
+    }
+
+    private static void commit(MigrationBroker cluster, String group, int partitions, int metadataLength)
+            throws Exception {
+        Map<TopicPartition, OffsetAndMetadata> offsets = IntStream.range(0, partitions)
+                .boxed()
+                .collect(Collectors.toMap(
+                        partition -> new TopicPartition("wide", partition),
+                        _ -> new OffsetAndMetadata(0, "m".repeat(metadataLength))));
+        cluster.logs().admin().alterConsumerGroupOffsets(group, offsets).all().get();
+    }
+
+    private static Map<TopicPartition, OffsetAndMetadata> offsets(MigrationBroker cluster, String group)
+            throws Exception {
+        return cluster.logs()
+                .admin()
+                .listConsumerGroupOffsets(group)
+                .partitionsToOffsetAndMetadata()
+                .get();
+    }
+
+    @Test
+    void migratesQuotasAndOffsetsInPiecesAndNamesRejectedOffsets(@TempDir Path directory) throws Exception {
+        Map<String, String> lowLimits = Map.of("offset.metadata.max.bytes", "20000", "message.max.bytes", "300000");
+        try (var old = new MigrationBroker(directory.resolve("old"), Map.of("offset.metadata.max.bytes", "30000"));
+                var fresh = new MigrationBroker(directory.resolve("fresh"), lowLimits)) {
+            old.create("wide", 16, Map.of());
+            commit(old, "large", 16, 20_000);
+            commit(old, "verbose", 1, 20_001);
+            setQuotas(old, 1_001);
+
+            TransferReport report = fresh.migrate(old, ALL, false);
+
+            assertThat(report.hasFailed()).isTrue();
+            assertThat(text(report))
+                    .contains("The target rejects the offsets of group verbose", "Not ready to switch")
+                    .doesNotContain("group large");
+
+            assertThat(offsets(fresh, "large")).hasSize(16).isEqualTo(offsets(old, "large"));
+            assertThat(offsets(fresh, "verbose")).isEmpty();
+            assertThat(policies(fresh).quotas()).hasSize(1_001);
+        }
+    }
+
+    @Test
+    void abortsTransactionsThatWereOpenDuringTheBackup(@TempDir Path directory) throws Exception {
+        var payments = new TopicSelection(List.of("payments"), List.of());
+        try (var source = new MigrationBroker(directory.resolve("source"), Map.of());
+                var target = new MigrationBroker(directory.resolve("target"), Map.of())) {
+            try (var producer = source.producer(Map.of("transactional.id", "open"))) {
+                producer.initTransactions();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("payments", "committed")).get();
+                producer.commitTransaction();
+                producer.beginTransaction();
+                producer.send(new ProducerRecord<>("payments", "open")).get();
+                source.produce("payments", "plain");
+                backup(source, directory, payments);
+                producer.commitTransaction();
+            }
+
+            restore(target, directory, payments, Map.of("retention.ms", "-1"));
+
+            assertThat(target.read("payments")).containsExactly("0:committed", "3:plain");
+            assertThat(target.ownConfig("payments")).containsEntry("retention.ms", "-1");
+        }
+    }
+}

@@ -53,7 +53,18 @@ class VerifyCommandTest {
     void start(@TempDir Path directory) throws IOException {
         data = directory;
         broker = InProcessCommands.broker(
-                data, Map.of("console.listen", "0", "metrics.listen", "0", "log.verify.interval.ms", "-1"));
+                data,
+                Map.of(
+                        "console.listen",
+                        "0",
+                        "metrics.listen",
+                        "0",
+                        "log.verify.interval.ms",
+                        "-1",
+                        "group.share.min.heartbeat.interval.ms",
+                        "200",
+                        "group.share.heartbeat.interval.ms",
+                        "200"));
         commands = InProcessCommands.of(broker);
     }
 

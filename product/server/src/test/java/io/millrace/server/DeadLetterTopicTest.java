@@ -48,12 +48,22 @@ class DeadLetterTopicTest {
     @BeforeAll
     static void start(@TempDir Path data) throws Exception {
         broker = BrokerServer.start(BrokerConfig.of(
-                Map.of("offsets.topic.num.partitions", "1", "share.coordinator.state.topic.num.partitions", "1"),
+                Map.of(
+                        "offsets.topic.num.partitions",
+                        "1",
+                        "share.coordinator.state.topic.num.partitions",
+                        "1",
+                        "group.share.min.heartbeat.interval.ms",
+                        "200",
+                        "group.share.heartbeat.interval.ms",
+                        "200"),
                 Map.of(),
                 Map.of("data.dir", data.toString(), "listen", "127.0.0.1:0", "metrics.listen", "0")));
         client = Map.of(
                 "bootstrap.servers",
-                "127.0.0.1:" + broker.addresses().values().iterator().next().getPort());
+                "127.0.0.1:" + broker.addresses().values().iterator().next().getPort(),
+                "fetch.max.wait.ms",
+                20);
         admin = Admin.create(client);
     }
 

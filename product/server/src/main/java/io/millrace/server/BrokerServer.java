@@ -5,12 +5,10 @@ import io.millrace.console.ConsoleServer;
 import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.controller.QuorumState;
-import io.millrace.rest.RestRoute;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -86,11 +84,6 @@ public final class BrokerServer implements AutoCloseable {
     /** The URL of the HTTP API's own port, if {@code http.listen} is set. */
     public Optional<String> httpUrl() {
         return broker.http().own().map(this::url);
-    }
-
-    /** The routes of the HTTP API. */
-    public List<RestRoute> httpRoutes() {
-        return broker.http().routes().routes();
     }
 
     /** Completes with the URL of the schema registry: on its own port, or else on that of the console, if either is open. */

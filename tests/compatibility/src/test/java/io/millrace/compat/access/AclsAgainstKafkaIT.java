@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.compat.ApacheKafkaAnswers;
 import io.millrace.compat.oracle.MessageJson;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -23,7 +24,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
@@ -78,23 +78,26 @@ final class AclsAgainstKafkaIT {
     private static final Map<String, List<AclBinding>> USERS = AccessUsers.all();
 
     private final ExecutorService side = Executors.newSingleThreadExecutor();
-    private final AccessBroker kafka = AccessBroker.apacheKafka(USERS.keySet());
-    private final AccessBroker millrace = AccessBroker.millrace(USERS.keySet());
+    private final ApacheKafkaAnswers<AccessBroker> kafka;
+    private final AccessBroker millrace;
 
-    @BeforeAll
-    void createContents() throws Exception {
-        List<AclBinding> acls = USERS.values().stream().flatMap(List::stream).toList();
-        for (var broker : List.of(kafka, millrace)) {
-            broker.create(acls, List.of("a-1", "b-1"));
-            SharedContents.create(broker);
-        }
+    AclsAgainstKafkaIT() throws Exception {
+        kafka = new ApacheKafkaAnswers<>("acls", () -> withContents(AccessBroker.apacheKafka(USERS.keySet())));
+        millrace = withContents(AccessBroker.millrace(USERS.keySet()));
+    }
+
+    private static AccessBroker withContents(AccessBroker broker) throws Exception {
+        broker.create(USERS.values().stream().flatMap(List::stream).toList(), List.of("a-1", "b-1"));
+        SharedContents.create(broker);
+        return broker;
     }
 
     @AfterAll
-    void stopBoth() {
+    void stopBoth() throws Exception {
         side.close();
-        kafka.close();
-        millrace.close();
+        try (millrace) {
+            kafka.finish();
+        }
     }
 
     @Test
@@ -107,18 +110,18 @@ final class AclsAgainstKafkaIT {
 
     @Test
     void answersAsApacheKafkaWhateverPermissionIsMissing() throws Exception {
-        var expected = side.submit(() -> answers(kafka));
+        var asked = side.submit(() -> kafka.answer("probes", AclsAgainstKafkaIT::answers));
         var found = answers(millrace);
+        JsonNode expected = asked.get();
         var usersByDifference = new LinkedHashMap<String, List<String>>();
-        expected.get()
-                .forEach((request, byUser) -> byUser.forEach((user, answer) -> {
-                    var other = found.getOrDefault(request, Map.of()).get(user);
-                    if (!answer.equals(other) && !isExplained(request, user)) {
-                        usersByDifference
-                                .computeIfAbsent(request + ": " + answer + " -> " + other, _ -> new ArrayList<>())
-                                .add(user);
-                    }
-                }));
+        found.forEach((request, byUser) -> byUser.forEach((user, answer) -> {
+            String ofKafka = expected.path(request).path(user).asText("(not recorded)");
+            if (!answer.equals(ofKafka) && !isExplained(request, user)) {
+                usersByDifference
+                        .computeIfAbsent(request + ": " + ofKafka + " -> " + answer, _ -> new ArrayList<>())
+                        .add(user);
+            }
+        }));
         assertThat(usersByDifference).as("Apache Kafka -> Millrace, by users").isEmpty();
     }
 
@@ -131,20 +134,20 @@ final class AclsAgainstKafkaIT {
 
     @Test
     void regularExpressionsMatchOnlyVisibleTopics() throws Exception {
-        for (var broker : List.of(kafka, millrace)) {
+        kafka.assertSameAnswer(millrace, "regular expression", broker -> {
             try (var connection = broker.connect("without-CLUSTER-CREATE")) {
-                assertThat(SharedContents.assignedTopics(connection, "a-regex", "[ab]-1"))
-                        .containsExactly(broker.id("a-1"));
+                var assigned = SharedContents.assignedTopics(connection, "a-regex", "[ab]-1");
+                assertThat(assigned).containsExactly(broker.id("a-1"));
+                return assigned.size();
             }
-        }
+        });
     }
 
     /** Each user has own topics, because some users delete them. */
     @Test
     void answersAsApacheKafkaWhenTopicsAreDeleted() throws Exception {
         var users = List.of(AccessUsers.NOBODY, "only-TOPIC-DELETE", "only-TOPIC-DESCRIBE", "only-CLUSTER-DELETE");
-        var answers = new ArrayList<List<String>>();
-        for (var broker : List.of(kafka, millrace)) {
+        kafka.assertSameAnswer(millrace, "deletions", broker -> {
             var found = new ArrayList<String>();
             for (var user : users) {
                 var topics = List.of("a-" + user, "b-" + user);
@@ -155,9 +158,8 @@ final class AclsAgainstKafkaIT {
                     found.add(user + compared(MessageJson.of(answer, (short) 6)));
                 }
             }
-            answers.add(found);
-        }
-        assertThat(answers.getLast()).isEqualTo(answers.getFirst());
+            return found;
+        });
     }
 
     /** What each user is answered, by request. */

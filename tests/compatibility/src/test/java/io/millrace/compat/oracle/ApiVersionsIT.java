@@ -2,6 +2,7 @@ package io.millrace.compat.oracle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.compat.ApacheKafkaAnswers;
 import io.millrace.compat.RawConnection;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
@@ -23,13 +24,19 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests ApiVersions: the broker advertises the same API keys and version ranges as Apache Kafka. */
 @TestInstance(Lifecycle.PER_CLASS)
 final class ApiVersionsIT {
-    private final StartedBroker oracle = StartedBroker.startOracle("oracle-versions", Map.of());
-    private final StartedBroker broker = StartedBroker.start("versions", Map.of());
+    private final ApacheKafkaAnswers<StartedBroker> kafka;
+    private final StartedBroker broker;
+
+    ApiVersionsIT() throws Exception {
+        kafka = new ApacheKafkaAnswers<>("api-versions", () -> StartedBroker.startOracle("oracle-versions", Map.of()));
+        broker = StartedBroker.start("versions", Map.of());
+    }
 
     @AfterAll
-    void stopBoth() {
-        oracle.close();
-        broker.close();
+    void stopBoth() throws Exception {
+        try (broker) {
+            kafka.finish();
+        }
     }
 
     static Stream<Short> versions() {
@@ -39,21 +46,22 @@ final class ApiVersionsIT {
     @ParameterizedTest
     @MethodSource("versions")
     void advertisesTheVersionRangesOfApacheKafka(short version) throws IOException {
-        var expected = ranges(send(oracle, version, request("compat", "1.0")));
-        var actual = ranges(send(broker, version, request("compat", "1.0")));
-        assertThat(actual).isEqualTo(expected);
+        kafka.assertSameAnswer(
+                broker, "ranges v" + version, each -> ranges(send(each, version, request("compat", "1.0"))));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "-start", "x!"})
     void rejectsInvalidClientSoftwareNamesAndVersions(String name) throws IOException {
-        for (short version = 3; version <= ApiKeys.API_VERSIONS.latestVersion(); version++) {
-            assertThat(send(broker, version, request(name, "1.0")).errorCode())
-                    .as("name, version %d", version)
-                    .isEqualTo(send(oracle, version, request(name, "1.0")).errorCode());
-            assertThat(send(broker, version, request("compat", name)).errorCode())
-                    .as("version, version %d", version)
-                    .isEqualTo(send(oracle, version, request("compat", name)).errorCode());
+        for (short version : versions().filter(each -> each >= 3).toList()) {
+            kafka.assertSameAnswer(
+                    broker,
+                    "name '" + name + "' v" + version,
+                    each -> send(each, version, request(name, "1.0")).errorCode());
+            kafka.assertSameAnswer(
+                    broker,
+                    "version '" + name + "' v" + version,
+                    each -> send(each, version, request("compat", name)).errorCode());
         }
     }
 
@@ -61,7 +69,7 @@ final class ApiVersionsIT {
     @ParameterizedTest
     @ValueSource(shorts = {99, -1})
     void answersUnsupportedVersionsWithVersionZero(short version) throws IOException {
-        for (var each : new StartedBroker[] {oracle, broker}) {
+        kafka.assertSameAnswer(broker, "unsupported v" + version, each -> {
             try (var connection = new RawConnection(each.port())) {
                 var frame = RawConnection.encode(ApiKeys.API_VERSIONS, (short) 3, request("compat", "1.0"), 77);
                 frame.putShort(2, version);
@@ -73,8 +81,9 @@ final class ApiVersionsIT {
                 assertThat(ranges(answer))
                         .containsEntry(ApiKeys.API_VERSIONS.id, "0-" + ApiKeys.API_VERSIONS.latestVersion());
                 assertThat(body.hasRemaining()).isFalse();
+                return answer.errorCode();
             }
-        }
+        });
     }
 
     private static ApiVersionsRequestData request(String software, String version) {

@@ -81,7 +81,7 @@ final class FetchScenarios {
         }));
         all.add(scenario("idempotent producer's batch", e -> {
             var topic = e.createTopic("t");
-            e.append(topic, 0, OracleBatches.idempotent(123_456, 0, 0, 2));
+            e.append(topic, 0, OracleBatches.idempotentWithFixedTimes(123_456, 2));
             e.send(request(e, topic, partition(0, 0)));
         }));
         all.add(scenario("log append time", e -> {

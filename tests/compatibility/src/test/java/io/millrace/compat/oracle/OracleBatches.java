@@ -71,6 +71,11 @@ final class OracleBatches {
                 Compression.NONE, producerId, (short) epoch, sequence, records(count, NOW));
     }
 
+    /** Returns a producer's first batch with the same bytes in each run, so that a recording can have its checksum. */
+    static MemoryRecords idempotentWithFixedTimes(long producerId, int count) {
+        return MemoryRecords.withIdempotentRecords(Compression.NONE, producerId, (short) 0, 0, records(count));
+    }
+
     static MemoryRecords transactional(long producerId, int epoch, int sequence) {
         return MemoryRecords.withTransactionalRecords(
                 Compression.NONE, producerId, (short) epoch, sequence, records(1, NOW));

@@ -3,7 +3,7 @@ package io.millrace.compat.oracle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import io.millrace.compat.ApacheKafkaAnswers;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.StartedBroker;
 import java.io.IOException;
@@ -23,14 +23,13 @@ import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicContainer;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 
-/** Runs every scenario at every version of its API key against Apache Kafka and the broker under test. */
+/** Runs every scenario at every version of its API key against the broker under test, and compares with {@link ApacheKafkaAnswers}. */
 @TestInstance(Lifecycle.PER_CLASS)
 final class OracleComparisonIT {
     /** Runs only the scenarios of API keys whose names contain this, for example {@code -Dcompat.keys=Share}. */
@@ -56,18 +55,22 @@ final class OracleComparisonIT {
             Map.entry("group.streams.assignment.interval.ms", "0"),
             Map.entry("group.streams.assignor.offload.enable", "false"));
 
-    private final StartedBroker oracle = StartedBroker.startOracleInMemory("oracle", SETTINGS);
-    private final StartedBroker broker = StartedBroker.start("compared", SETTINGS);
+    private final ApacheKafkaAnswers<StartedBroker> kafka;
+    private final StartedBroker broker;
 
     /** Runs scenarios on Apache Kafka while the test's thread runs them on the broker under test. */
     private final ExecutorService oracleThread = Executors.newSingleThreadExecutor();
 
-    @BeforeAll
-    void awaitCoordinators() throws IOException {
-        for (var each : List.of(oracle, broker)) {
-            awaitGroupCoordinators(each);
-            awaitTransactionCoordinators(each);
-        }
+    OracleComparisonIT() throws Exception {
+        kafka = new ApacheKafkaAnswers<>(
+                "scenarios", () -> withCoordinators(StartedBroker.startOracleInMemory("oracle", SETTINGS)));
+        broker = withCoordinators(StartedBroker.start("compared", SETTINGS));
+    }
+
+    private static StartedBroker withCoordinators(StartedBroker broker) throws IOException {
+        awaitGroupCoordinators(broker);
+        awaitTransactionCoordinators(broker);
+        return broker;
     }
 
     /**
@@ -112,10 +115,11 @@ final class OracleComparisonIT {
     }
 
     @AfterAll
-    void stopBoth() {
+    void stopBoth() throws Exception {
         oracleThread.close();
-        oracle.close();
-        broker.close();
+        try (broker) {
+            kafka.finish();
+        }
     }
 
     @TestFactory
@@ -132,30 +136,33 @@ final class OracleComparisonIT {
     }
 
     private void assertSameResponses(Scenario scenario) throws Exception {
-        var expected = oracleThread.submit(() -> transcripts(scenario, oracle));
-        var actual = transcripts(scenario, broker);
+        var asked = oracleThread.submit(() -> kafka.answer(scenario.toString(), live -> transcripts(scenario, live)));
+        JsonNode actual = ApacheKafkaAnswers.asRecorded(transcripts(scenario, broker));
+        JsonNode expected = asked.get();
+        saveTranscripts(scenario, "-expected", expected);
+        saveTranscripts(scenario, "", actual);
         var versionsByDifference = new LinkedHashMap<String, TreeSet<Short>>();
-        expected.get()
-                .forEach((version, transcript) -> PermittedDifferences.between(
-                                transcript, actual.getOrDefault(version, MissingNode.getInstance()))
-                        .forEach(d -> versionsByDifference
-                                .computeIfAbsent(d, k -> new TreeSet<>())
-                                .add(version)));
+        for (short version = scenario.since(); version <= scenario.until(); version++) {
+            String key = Short.toString(version);
+            for (String difference : PermittedDifferences.between(expected.path(key), actual.path(key))) {
+                versionsByDifference
+                        .computeIfAbsent(difference, _ -> new TreeSet<>())
+                        .add(version);
+            }
+        }
         var lines = versionsByDifference.entrySet().stream()
                 .map(e -> "v" + e.getValue() + " response" + e.getKey())
                 .toList();
         assertThat(lines).as("%s (Apache Kafka -> broker under test)", scenario).isEmpty();
     }
 
-    private Map<Short, JsonNode> transcripts(Scenario scenario, StartedBroker on) throws IOException {
+    private static Map<Short, JsonNode> transcripts(Scenario scenario, StartedBroker on) throws IOException {
         var all = new LinkedHashMap<Short, JsonNode>();
         var topicIds = new HashMap<String, Uuid>();
         for (short version = scenario.since(); version <= scenario.until(); version++) {
             try (var exchange = new Exchange(scenario, version, on.port(), topicIds)) {
                 run(scenario, exchange);
-                var transcript = PermittedDifferences.normalize(exchange.transcript());
-                all.put(version, transcript);
-                saveTranscript(scenario, version, transcript, on);
+                all.put(version, PermittedDifferences.normalize(exchange.transcript()));
             }
         }
         return all;
@@ -171,11 +178,9 @@ final class OracleComparisonIT {
     }
 
     /** Saves the responses of the latest run under target/transcripts. */
-    private void saveTranscript(Scenario scenario, short version, JsonNode transcript, StartedBroker of)
-            throws IOException {
+    private static void saveTranscripts(Scenario scenario, String suffix, JsonNode byVersion) throws IOException {
         var folder = Files.createDirectories(
                 Checkout.moduleTarget().resolve("transcripts").resolve(scenario.key().name));
-        var file = scenario.slug() + "-v" + version + (of == oracle ? "-expected" : "") + ".json";
-        Files.writeString(folder.resolve(file), transcript.toPrettyString());
+        Files.writeString(folder.resolve(scenario.slug() + suffix + ".json"), byVersion.toPrettyString());
     }
 }

@@ -59,7 +59,7 @@ final class ShareSequence {
                     int limit = DELIVERY_LIMITS.get(index % DELIVERY_LIMITS.size());
                     return Scenario.of(
                                     ApiKeys.SHARE_FETCH,
-                                    "sequence " + index,
+                                    "sequence " + Long.toHexString(seed),
                                     e -> new ShareSequence(e, seed, limit).run())
                             .since(ApiKeys.SHARE_FETCH.latestVersion(false));
                 })

@@ -1,5 +1,6 @@
 package io.millrace.compat.versions;
 
+import io.millrace.compat.ApacheKafkaAnswers;
 import io.millrace.compat.Checkout;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +14,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 
 /**
  * The answers of an Apache Kafka cluster to all attempts. They are kept in a file, because that cluster needs minutes
- * for them. {@code -Dcompat.record=true} starts one and writes the file again.
+ * for them. {@code -Dcompat.kafka=live} starts one and uses its answers. {@code -Dcompat.record=true} also writes the file again.
  */
 final class ApacheKafkaOutcomes {
     private static final Path FILE = Checkout.module().resolve("src/test/resources/versions/apache-kafka.txt");
@@ -23,11 +24,11 @@ final class ApacheKafkaOutcomes {
     private ApacheKafkaOutcomes() {}
 
     static Map<Attempt, Outcome> load() throws IOException {
-        if (Boolean.getBoolean("compat.record")) {
-            record();
+        var lines = ApacheKafkaAnswers.isLive() ? askApacheKafka() : Files.readAllLines(FILE);
+        if (ApacheKafkaAnswers.RECORDS) {
+            Files.write(FILE, lines);
         }
         var outcomes = new LinkedHashMap<Attempt, Outcome>();
-        var lines = Files.readAllLines(FILE);
         for (var line : lines.subList(1, lines.size())) {
             var words = List.of(line.split(" ", -1));
             for (var version : words.get(2).split(",", -1)) {
@@ -42,7 +43,7 @@ final class ApacheKafkaOutcomes {
     /** Attempts that share a line of the file. */
     private record Line(ApiKeys key, Situation situation, Outcome outcome) {}
 
-    private static void record() throws IOException {
+    private static List<String> askApacheKafka() throws IOException {
         var versions = new LinkedHashMap<Line, List<Short>>();
         try (var kafka = new ComparedCluster()) {
             kafka.startApacheKafka();
@@ -59,6 +60,6 @@ final class ApacheKafkaOutcomes {
                         line.situation(),
                         numbers.stream().map(Object::toString).collect(Collectors.joining(",")),
                         line.outcome())));
-        Files.write(FILE, lines);
+        return lines;
     }
 }

@@ -1,19 +1,19 @@
 package io.millrace.compat;
 
-import java.util.ArrayList;
-import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 
 /**
- * Checks the logs of the brokers that a test class has started and not closed, so that no test can skip the check. A
+ * Checks the logs of the brokers that a test class has started or shares, and not closed, so that no test can skip the check. A
  * class runs on one thread. JUnit loads this extension as a service.
  */
 public final class BrokerLogCheck implements AfterAllCallback, TestExecutionExceptionHandler {
     private static final int BROKERS_IN_REPORT = 3;
-    private static final ThreadLocal<List<StartedBroker>> STARTED = ThreadLocal.withInitial(ArrayList::new);
+    private static final ThreadLocal<SequencedSet<StartedBroker>> STARTED = ThreadLocal.withInitial(LinkedHashSet::new);
 
     static void started(StartedBroker broker) {
         STARTED.get().add(broker);

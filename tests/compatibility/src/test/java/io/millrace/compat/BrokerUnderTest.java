@@ -1,5 +1,7 @@
 package io.millrace.compat;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -8,19 +10,32 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.ExtensionContext.Namespace;
+import org.junit.jupiter.api.extension.ExtensionContext.StoreScope;
 
 /**
- * A JUnit extension that runs one broker for a test class. Declare it as {@code @RegisterExtension static final
- * BrokerUnderTest BROKER = BrokerUnderTest.withDefaults()}.
+ * A JUnit extension that provides a broker to a test class. Declare it as {@code @RegisterExtension static final
+ * BrokerUnderTest BROKER = BrokerUnderTest.shared()}. A class that stops its broker, or changes its settings or ACLs, needs its own:
+ * {@link #withDefaults()}.
  */
 public final class BrokerUnderTest implements BeforeAllCallback, AfterAllCallback {
     private static final AtomicInteger NAME_COUNT = new AtomicInteger();
 
     private final Map<String, String> settings;
+    private final boolean isShared;
     private @Nullable StartedBroker broker;
 
-    private BrokerUnderTest(Map<String, String> settings) {
+    private BrokerUnderTest(Map<String, String> settings, boolean isShared) {
         this.settings = settings;
+        this.isShared = isShared;
+    }
+
+    /**
+     * As {@link #withDefaults()}, but all classes of a run use the same broker, also at the same time. It stops after the last class. Its log
+     * is checked after each one.
+     */
+    public static BrokerUnderTest shared() {
+        return new BrokerUnderTest(withDefaults().settings, true);
     }
 
     /**
@@ -37,17 +52,27 @@ public final class BrokerUnderTest implements BeforeAllCallback, AfterAllCallbac
         all.put("group.initial.rebalance.delay.ms", "0");
         all.put("log.retention.ms", "-1");
         all.putAll(settings);
-        return new BrokerUnderTest(all);
+        return new BrokerUnderTest(all, false);
     }
 
     @Override
     public void beforeAll(ExtensionContext context) {
-        broker = StartedBroker.start(context.getRequiredTestClass().getSimpleName(), settings);
+        if (isShared) {
+            broker = context.getStore(StoreScope.LAUNCHER_SESSION, Namespace.create(BrokerUnderTest.class))
+                    .computeIfAbsent("shared", name -> StartedBroker.start(name, settings), StartedBroker.class);
+            BrokerLogCheck.started(broker);
+        } else {
+            broker = StartedBroker.start(context.getRequiredTestClass().getSimpleName(), settings);
+        }
     }
 
     @Override
     public void afterAll(ExtensionContext context) {
-        broker().close();
+        if (isShared) {
+            assertThat(broker().isAlive()).as("the shared broker is running").isTrue();
+        } else {
+            broker().close();
+        }
     }
 
     public StartedBroker broker() {

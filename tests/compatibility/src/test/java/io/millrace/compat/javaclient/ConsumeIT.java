@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Positions, offset lookups and fetches of the Java consumer. */
 final class ConsumeIT {
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     private static JavaClients clients() {
         return new JavaClients(BROKER.bootstrap());

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Offsets and consumer groups in the admin client. */
 final class OffsetsAdminIT {
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     private static JavaClients clients() {
         return new JavaClients(BROKER.bootstrap());

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Records, acknowledgements and limits of the Java producer. */
 final class ProduceIT {
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     private static JavaClients clients() {
         return new JavaClients(BROKER.bootstrap());

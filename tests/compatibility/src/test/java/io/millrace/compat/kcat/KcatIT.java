@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Produces, consumes and queries metadata with kcat. */
 final class KcatIT {
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     @BeforeAll
     static void requireKcat() {

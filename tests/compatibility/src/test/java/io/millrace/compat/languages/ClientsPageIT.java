@@ -20,7 +20,7 @@ final class ClientsPageIT {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     @TempDir
     Path directory;

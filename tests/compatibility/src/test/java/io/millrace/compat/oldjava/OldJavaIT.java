@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests the oldest client version that Apache Kafka 4 supports, 2.1, and the last one before 4.0. */
 final class OldJavaIT {
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     @ParameterizedTest
     @ValueSource(strings = {"old-client-2.1", "old-client-3.9"})

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Commands of {@code millrace} that have no equal among Kafka's tools. */
 class CommandsIT {
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     private static List<String> commandLine(String... arguments) {
         var command =

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 /** Lists, describes and aborts transactions with Apache Kafka's tool and with {@code millrace transaction}. */
 final class TransactionToolsIT {
     @RegisterExtension
-    static final BrokerUnderTest BROKER = BrokerUnderTest.withDefaults();
+    static final BrokerUnderTest BROKER = BrokerUnderTest.shared();
 
     private final JavaClients clients = new JavaClients(BROKER.bootstrap());
     private final String id = BrokerUnderTest.unique("tool");

@@ -14,11 +14,12 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs each {@link FileCase} on three brokers. {@code -Dcase=REGEX} selects cases, and {@code -Drounds=N} runs each with N seeds.
- * {@code -Dseed=N} repeats one run and prints its trace.
+ * {@code -Dfirst=N} adds N to the seeds. {@code -Dseed=N} repeats one run and prints its trace.
  */
 @Tag("system")
 class FileFaultsTest {
     private static final int ROUNDS = Integer.getInteger("rounds", 1);
+    private static final long FIRST = Long.getLong("first", 0);
     private static final Pattern SELECTED = Pattern.compile(System.getProperty("case", ""));
     private static final @Nullable Long ONLY_SEED = Long.getLong("seed");
 
@@ -41,7 +42,7 @@ class FileFaultsTest {
 
     /** A new kind of file does not change the seeds of the other cases. */
     private static Stream<Long> seeds(FileCase fileCase) {
-        long first = Math.floorMod(fileCase.toString().hashCode(), 1_000_000);
+        long first = FIRST + Math.floorMod(fileCase.toString().hashCode(), 1_000_000);
         return ONLY_SEED != null
                 ? Stream.of(ONLY_SEED)
                 : LongStream.range(first, first + ROUNDS).boxed();

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
  */
 class SimulationTest {
     private static final int SEEDS = Integer.getInteger("seeds", 200);
+    private static final long FIRST = Long.getLong("first", 0);
 
     @Test
     @Tag("system")
@@ -28,16 +29,16 @@ class SimulationTest {
             new Simulation(only, PlantedBug.NONE, true).runAndPrintTrace();
             return;
         }
-        assertInvariants(Long.getLong("first", 0L), SEEDS);
+        assertInvariants(FIRST, SEEDS);
     }
 
     @Test
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
-    @DisabledIfSystemProperty(named = "first", matches = ".+")
     @Tag("system")
     void shareGroupsKeepTheirInvariants() {
-        assertInvariants(SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
-        assertInvariants(SimulationPlan.FIRST_REDRIVE_SEED, SEEDS / 50);
+        long offset = FIRST % SimulationPlan.FIRST_SHARE_GROUP_SEED;
+        assertInvariants(SimulationPlan.FIRST_SHARE_GROUP_SEED + offset, SEEDS / 8);
+        assertInvariants(SimulationPlan.FIRST_REDRIVE_SEED + offset, SEEDS / 50);
     }
 
     private static void assertInvariants(long first, int count) {

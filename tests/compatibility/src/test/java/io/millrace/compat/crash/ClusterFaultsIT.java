@@ -28,13 +28,11 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.common.Node;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The fault campaign. Each broker has its own network address and disk. Random faults hit processes, network, disks, files,
@@ -44,7 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * <p>{@code -Dcompat.campaign.seconds=3600} sets the duration, {@code -Dcompat.campaign.brokers=5} the number of brokers, and
  * {@code -Dcompat.campaign.faults="disk fails,power loss"} limits the faults.
  */
-@Tag("campaign")
+@Timeout(value = 1, unit = TimeUnit.DAYS)
 @ResourceLock(StartedCluster.UNDER_LOAD)
 final class ClusterFaultsIT {
     private static final String NEVER_RETURNS = "broker never returns";
@@ -62,13 +60,20 @@ final class ClusterFaultsIT {
     private final List<String> injected = new ArrayList<>();
     private final List<String> remainingInRound = new ArrayList<>();
 
-    /** With durability=memory, records survive the loss of one machine at a time. A fifth of the time is left for required faults. */
-    @ParameterizedTest
-    @CsvSource({"disk, 0.6", "memory, 0.2"})
-    @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void acknowledgedRecordsSurviveRandomFaults(
-            String durability, double share, @TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+    /** The two campaigns leave a fifth of the time for required faults. */
+    @Test
+    void acknowledgedRecordsSurviveRandomFaults(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
             throws IOException {
+        runOnNewCluster("disk", 0.6, folder);
+    }
+
+    @Test
+    void recordsInMemorySurviveTheLossOfOneMachineAtATime(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder)
+            throws IOException {
+        runOnNewCluster("memory", 0.2, folder);
+    }
+
+    private void runOnNewCluster(String durability, double share, Path folder) throws IOException {
         Network.prerequisite();
         BrokerDisk.prerequisite();
         try (var network = Network.of(BROKERS + 1)) {

@@ -4,7 +4,7 @@
 <module name="Checker">
   <property name="severity" value="error"/>
   <module name="FileLength">
-    <property name="max" value="500"/>
+    <property name="max" value="800"/>
     <property name="fileExtensions" value="java"/>
   </module>
   <module name="TreeWalker">

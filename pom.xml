@@ -51,6 +51,7 @@
     <module>tests/compatibility/classpaths/old-client-2.1</module>
     <module>tests/compatibility/classpaths/old-client-3.9</module>
     <module>tests/compatibility</module>
+    <module>tests/check</module>
   </modules>
 
   <properties>
@@ -81,7 +82,7 @@
     <archunit.version>1.5.0</archunit.version>
     <!-- a commit: only files that have changed since then are formatted -->
     <format.since>NONE</format.since>
-    <!-- Tests end before the optimising compiler pays off. -->
+    <!-- The options of a test JVM, also in ./check. Tests end before the optimising compiler pays off. -->
     <surefire.args>-Xmx512m -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
 
@@ -588,7 +589,7 @@
       </modules>
     </profile>
     <profile>
-      <!-- Runs the tests of a finished build, without building it again. check and bin/lint use it. -->
+      <!-- Uses a finished build, without building it again. bin/lint needs it to resolve class paths. -->
       <id>built</id>
       <properties>
         <archive.skip>true</archive.skip>

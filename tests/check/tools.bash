@@ -1,5 +1,13 @@
 # shellcheck shell=bash
-# The programs that './check --system' needs, and their installation. Part of ./check.
+# The programs that './check --system' and './check --release' need, and their installation. Part of ./check and of its scripts.
+
+# Ends a script in tests/check/scripts as skipped. Takes the reason.
+skip() { echo "$1"; exit 77; }
+
+add_tools_to_path() {
+  local tools=$PWD/target/tools
+  PATH=$tools/node/bin:$PATH:$tools/helm/bin:$tools/s3/bin:$tools/actionlint/bin:$tools/kubernetes/bin
+}
 
 has_python() { [ -x /usr/bin/python3 ] && /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
@@ -9,6 +17,8 @@ has_node() {
 }
 
 has_s3_servers() { command -v minio >/dev/null && command -v weed >/dev/null; }
+
+has_kubernetes() { command -v etcd >/dev/null && command -v kube-apiserver >/dev/null && command -v kubectl >/dev/null; }
 
 # SchemaClientsIT looks for the Python in this place.
 has_schema_tools() { [ -x target/tools/python/bin/python ] && [ -x target/tools/python/bin/ruff ] && [ -x target/tools/python/bin/biome ]; }
@@ -38,11 +48,11 @@ missing_packages() {
   fi
 }
 
-# Asks on a terminal. Elsewhere the option --system is the consent.
+# Asks on a terminal. Elsewhere the option --system or --release is the consent.
 may_install() {
   local answer
   [ "${CHECK_INSTALL-}" != never ] || return 1
-  message "   installing $1"
+  echo "   installing $1"
   [ -t 0 ] || return 0
   read -r -p '   Continue? [Y/n] ' answer && [[ $answer != [nN]* ]]
 }
@@ -70,7 +80,8 @@ unpack_syslog_ng() (
   for file in *.deb; do dpkg -x "$file" . && rm "$file"; done
 )
 
-# Installs what is missing, if it can: Debian packages on the machine, Node, Helm, S3 servers, a Python and linters in target/tools. Takes the directory for the logs.
+# Installs what is missing, if it can: Debian packages on the machine, Node, Helm, S3 servers, a Python and linters in target/tools.
+# Takes the directory for the logs, and the suite.
 install_tools() {
   local missing tools=$PWD/target/tools
   mapfile -t missing < <(missing_packages)
@@ -80,7 +91,6 @@ install_tools() {
   if ! has_syslog_ng && command -v apt-get >/dev/null && may_install 'syslog-ng from Debian, in target/tools'; then
     unpack_syslog_ng "$tools/senders" >"$1/senders.log" 2>&1 </dev/null
   fi
-  PATH=$tools/node/bin:$PATH:$tools/helm/bin:$tools/s3/bin:$tools/actionlint/bin
   command -v micromamba >/dev/null || return 0
   if ! has_node && may_install 'Node 22 from conda-forge, in target/tools'; then
     micromamba create -y -q -p "$tools/node" -c conda-forge 'nodejs>=22.22,<23' >"$1/node.log" 2>&1 </dev/null
@@ -98,20 +108,25 @@ install_tools() {
   if ! command -v actionlint >/dev/null && may_install 'actionlint from conda-forge, in target/tools'; then
     micromamba create -y -q -p "$tools/actionlint" -c conda-forge actionlint >"$1/actionlint-install.log" 2>&1 </dev/null
   fi
+  if [ "$2" = release ] && can_test_packages && ! has_kubernetes && may_install 'a Kubernetes API server from conda-forge, in target/tools'; then
+    micromamba create -y -q -p "$tools/kubernetes" -c conda-forge etcd kubernetes-server kubernetes-client >"$1/kubernetes.log" 2>&1 </dev/null
+  fi
   hash -r
 }
 
-# Prints a line for each kind of test that cannot run here.
+# Prints a line for each kind of test that cannot run here. Takes the suite.
 tests_without_tools() {
   missing_packages | sed 's/.*/tests with &. Install it: apt install &/'
   has_node || echo 'tests with Node. Install Node 22.22 or newer, with npm'
   has_syslog_ng || echo 'tests with syslog-ng. They need apt-get'
   has_s3_servers || echo 'tests with S3 servers. Install MinIO (minio) and SeaweedFS (weed)'
   has_schema_tools || echo 'tests with clients of the schema registry, and the linters of scripts. Install micromamba'
-  command -v actionlint >/dev/null || echo 'the check of the GitHub workflow. Install actionlint'
+  command -v actionlint >/dev/null || echo 'the check of the GitHub workflows. Install actionlint'
   if ! can_test_packages; then
-    echo "tests of the packages. Run './check --system' as root on Debian or Ubuntu"
+    echo "tests of the packages. Run them as root on Debian or Ubuntu"
   elif ! command -v helm >/dev/null; then
     echo 'tests of the packages. Install Helm'
+  elif [ "$1" = release ] && ! has_kubernetes; then
+    echo 'tests of the packages. Install etcd, kube-apiserver and kubectl'
   fi
 }

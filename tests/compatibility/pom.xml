@@ -139,8 +139,7 @@
   <properties>
     <!-- The broker under test: millrace or kafka. Running the tests against Apache Kafka shows that they are correct. -->
     <compat.target>millrace</compat.target>
-    <!-- One more than two cores, because the tests often wait. -->
-    <compat.parallelism>3</compat.parallelism>
+    <surefire.args>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote --enable-native-access=ALL-UNNAMED</surefire.args>
   </properties>
 
   <build>
@@ -157,28 +156,12 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <argLine>-Xmx1g -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=200m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote --enable-native-access=ALL-UNNAMED</argLine>
           <trimStackTrace>false</trimStackTrace>
           <systemPropertyVariables>
             <compat.target>${compat.target}</compat.target>
             <compat.root>${maven.multiModuleProjectDirectory}</compat.root>
             <compat.module>${project.basedir}</compat.module>
           </systemPropertyVariables>
-          <properties>
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled=true
-              junit.jupiter.execution.parallel.mode.default=same_thread
-              junit.jupiter.execution.parallel.mode.classes.default=concurrent
-              junit.jupiter.execution.parallel.config.strategy=fixed
-              junit.jupiter.execution.parallel.config.executor-service=WORKER_THREAD_POOL
-              junit.jupiter.execution.parallel.config.fixed.parallelism=${compat.parallelism}
-              junit.jupiter.testclass.order.default=io.millrace.compat.LongestFirst
-              junit.jupiter.extensions.autodetection.enabled=true
-              junit.jupiter.extensions.autodetection.include=io.millrace.*
-              junit.jupiter.execution.timeout.testable.method.default=10 m
-              junit.jupiter.execution.timeout.lifecycle.method.default=10 m
-            </configurationParameters>
-          </properties>
         </configuration>
         <executions>
           <execution>

@@ -63,6 +63,7 @@ class LayersTest {
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("/io/millrace/check/")) // runs this test
             .importPackages("io.millrace");
 
     static Stream<String> modules() {

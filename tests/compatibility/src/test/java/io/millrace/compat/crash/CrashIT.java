@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -18,7 +17,6 @@ import org.junit.jupiter.api.Timeout;
  * Kills a single broker repeatedly under load. {@code -Dcompat.crash.rounds} sets the number of kills, and
  * {@code -Dcompat.crash.seconds} limits the time. Without both, the limit is that of {@code -Dcompat.campaign.seconds}.
  */
-@Tag("campaign")
 final class CrashIT {
     private static final int PARTITIONS = 4;
     private static final int ROUNDS =

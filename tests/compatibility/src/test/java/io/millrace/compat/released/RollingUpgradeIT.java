@@ -30,11 +30,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Upgrades three brokers of the previous release under load, and runs the commands of both versions. {@code tests/check/previous-release}
+ * Upgrades three brokers of the previous release under load, and runs the commands of both versions. {@code tests/check/scripts/previous-release}
  * builds that release.
  */
 class RollingUpgradeIT {
-    private static final Path OLD = Checkout.root().resolve("target/previous-release/bin/millrace");
     private static final Path NEW = Checkout.root().resolve("millrace");
     private static final String FEATURE = "millrace.version";
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -46,6 +45,11 @@ class RollingUpgradeIT {
         this.directory = directory;
     }
 
+    /** Returns the name of the script that builds the old release, and of its folder. */
+    String release() {
+        return "previous-release";
+    }
+
     @AfterEach
     void stop() {
         brokers.forEach(StartedBroker::killIfAlive);
@@ -55,13 +59,14 @@ class RollingUpgradeIT {
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
     void clientsAndCommandsOfBothVersionsWorkThroughoutTheUpgrade() throws Exception {
+        Path old = Checkout.root().resolve("target/" + release() + "/bin/millrace");
         // Not a Prerequisite: a strict run in a shallow clone has no way to get it.
-        assumeTrue(Files.exists(OLD), "skipped: the previous release is not built. Run tests/check/previous-release");
-        startOldCluster();
+        assumeTrue(Files.exists(old), "skipped: the old release is not built. Run tests/check/scripts/" + release());
+        startCluster(old);
         try (Admin admin = clients().admin();
                 var load = new OrderedLoad(clients())) {
             load.awaitProgress();
-            leaveState(OLD, admin, "first");
+            leaveState(old, admin, "first");
 
             restartWithNewProgram(2, admin, load);
             if (controller(admin) == 2) {
@@ -76,18 +81,18 @@ class RollingUpgradeIT {
             operate(NEW, admin, "second");
 
             restartWithNewProgram(0, admin, load);
-            takeControllerRoleFrom(controller(admin), OLD, admin);
-            leaveState(OLD, admin, "third");
+            takeControllerRoleFrom(controller(admin), old, admin);
+            leaveState(old, admin, "third");
             raiseFeatureLevel(admin);
-            operate(OLD, admin, "third");
+            operate(old, admin, "third");
 
             load.stopAndVerify();
         }
     }
 
-    private void startOldCluster() {
+    private void startCluster(Path program) {
         Map<String, String> settings = new HashMap<>(Map.of(
-                "launcher", OLD.toString(), "auto.balance.enable", "false", "offsets.topic.num.partitions", "3"));
+                "launcher", program.toString(), "auto.balance.enable", "false", "offsets.topic.num.partitions", "3"));
         for (int id = 0; id < 3; id++) {
             brokers.add(StartedBroker.start("upgraded-" + id, settings));
             settings.put("--join", brokers.getFirst().bootstrap());

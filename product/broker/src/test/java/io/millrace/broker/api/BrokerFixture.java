@@ -1,5 +1,7 @@
 package io.millrace.broker.api;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.millrace.broker.api.records.ProduceHandler;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.BrokerState;
@@ -8,11 +10,13 @@ import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationConfig;
 import io.millrace.replication.follower.ReplicationEnvironment;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionAppend;
 import io.millrace.replication.partition.SchemaRules;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.SchemaValidator;
@@ -23,7 +27,6 @@ import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
-import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.store.LogDirectories;
@@ -50,6 +53,7 @@ import org.apache.kafka.common.message.ProduceRequestData.TopicProduceData;
 import org.apache.kafka.common.message.ProduceResponseData;
 import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.BaseRecords;
 import org.apache.kafka.common.record.internal.CompressionType;
@@ -144,11 +148,21 @@ public final class BrokerFixture implements AutoCloseable {
         cluster.register(1, false, TestCluster.LISTENER);
         cluster.register(2, false, TestCluster.LISTENER);
         cluster.create(topic, List.of(List.of(2, 0, 1)), Map.of());
-        PartitionLog log = partition(topic, 0).log().join();
-        var appended = new CompletableFuture<Boolean>();
-        log.append(LogAppend.of(batch("a"), 0, LogAppend.Origin.CLIENT, _ -> appended.complete(true)));
-        appended.orTimeout(1, TimeUnit.MINUTES).join();
-        partition(topic, 0).durable(log.end()); // the log reports that on its own thread
+        ByteBuffer fetched = batch("a");
+        RecordBatchFormat.assign(fetched, 0, 0, 0);
+        var durable = new CompletableFuture<Errors>();
+        partition(topic, 0)
+                .append(new PartitionAppend(fetched, LogAppend.Origin.REPLICATION, PartitionAppend.ACKS_LEADER, 0) {
+                    @Override
+                    protected void bufferFree() {}
+
+                    @Override
+                    protected void completed(
+                            Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
+                        durable.complete(error);
+                    }
+                });
+        assertThat(durable).succeedsWithin(1, TimeUnit.MINUTES).isEqualTo(Errors.NONE);
         cluster.changeState(2, BrokerState.FENCED);
     }
 

@@ -33,7 +33,7 @@ import io.millrace.replication.partition.PartitionEvent.TruncationEnded;
 import io.millrace.replication.partition.PartitionEvent.TruncationRequested;
 import io.millrace.replication.partition.PartitionEvent.UrgentAppendRequested;
 import io.millrace.replication.partition.PartitionEvent.VerdictApplied;
-import io.millrace.replication.partition.Role.DelayedDeletion;
+import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogSlice;
@@ -134,7 +134,7 @@ public final class Partition {
                                         open, producers, deletions, System.currentTimeMillis())
                                 .forEach(marker -> shell.handle(new UrgentAppendRequested(marker)))))
                 .whenComplete((_, failure) -> {
-                    if (failure != null && shell.status().role() instanceof Role.Elected) {
+                    if (failure != null && shell.status().role() instanceof PartitionRole.Elected) {
                         LOG.warn(
                                 "{}: cannot end the transactions that were open when the topic was deleted: {}",
                                 id,
@@ -195,12 +195,12 @@ public final class Partition {
 
     /** Whether this broker is elected, but rejects requests until it has compared its log with those of its followers. */
     public boolean isComparing() {
-        return shell.status().role() instanceof Role.Comparing;
+        return shell.status().role() instanceof PartitionRole.Comparing;
     }
 
     /** Whether this broker is elected, but rejects requests until its log has restarted behind the remote records that it lacks. */
     public boolean isBehindRemote() {
-        return shell.status().role() instanceof Role.BehindRemote;
+        return shell.status().role() instanceof PartitionRole.BehindRemote;
     }
 
     /** Counts what clients write and read. */
@@ -241,7 +241,7 @@ public final class Partition {
 
     /** Opens the log, and waits while this leader compares it with those of its followers. */
     public CompletableFuture<Void> whenCompared() {
-        return anyLog().thenCompose(_ -> shell.when(now -> !(now.role() instanceof Role.Comparing)));
+        return anyLog().thenCompose(_ -> shell.when(now -> !(now.role() instanceof PartitionRole.Comparing)));
     }
 
     /** Opens the log, and waits for the truncations that this broker began under earlier leader epochs. */
@@ -267,7 +267,7 @@ public final class Partition {
     /** Whether this broker leads, and a high watermark of its own includes all that earlier leaders may have committed. */
     public boolean coversEarlierLeaders(long committedOffset) {
         PartitionStatus now = shell.status();
-        return now.role() instanceof Role.Elected && committedOffset >= now.epochStartOffset();
+        return now.role() instanceof PartitionRole.Elected && committedOffset >= now.epochStartOffset();
     }
 
     /**
@@ -441,7 +441,7 @@ public final class Partition {
     /** Stops waiting for other brokers. Completes when the comparison has ended. */
     public CompletableFuture<Void> forceComparison() {
         shell.handle(new ComparisonForced());
-        return shell.when(now -> !(now.role() instanceof Role.Comparing));
+        return shell.when(now -> !(now.role() instanceof PartitionRole.Comparing));
     }
 
     /** The brokers that the comparison waits for. */
@@ -465,7 +465,7 @@ public final class Partition {
 
     /** Notes the range of all committed records, from a leader that has found no divergence in this log. */
     public void leaderHasCommitted(int leaderEpoch, long startOffset, long endOffset) {
-        shell.handle(new LeaderCommitted(leaderEpoch, new Role.CommittedRange(startOffset, endOffset)));
+        shell.handle(new LeaderCommitted(leaderEpoch, new PartitionRole.CommittedRange(startOffset, endOffset)));
     }
 
     /** Notes that the log is empty, and gets the leader's records from their start. */

@@ -3,7 +3,7 @@ package io.millrace.replication.partition;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.replication.comparison.Verdict;
-import io.millrace.replication.partition.Role.DelayedDeletion;
+import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
 import io.millrace.storage.LogPosition;
 import org.apache.kafka.common.protocol.Errors;
 

@@ -33,7 +33,7 @@ import io.millrace.replication.partition.PartitionEvent.LogOpened;
 import io.millrace.replication.partition.PartitionEvent.LogTruncated;
 import io.millrace.replication.partition.PartitionEvent.QueueWritten;
 import io.millrace.replication.partition.PartitionEvent.StopRequested;
-import io.millrace.replication.partition.Role.DelayedDeletion;
+import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStore;
@@ -162,7 +162,7 @@ final class PartitionShell implements LogListener {
             case AnnounceLogEnd(LogPosition end) -> watches.appended(end);
             case AnnounceChange(boolean endsWaits) -> {
                 watches.changed(endsWaits);
-                if (status.role() instanceof Role.Stopped) {
+                if (status.role() instanceof PartitionRole.Stopped) {
                     watches.clear();
                 }
             }
@@ -407,9 +407,9 @@ final class PartitionShell implements LogListener {
         try {
             LogPosition limit = partition.limit(isolation);
             watch.startedAt(isolation, limit, maxBytes);
-            Role role = status.role();
-            if (role instanceof Role.Elected
-                    || (role instanceof Role.Follower && isolation != FetchIsolation.LOG_END)) {
+            PartitionRole role = status.role();
+            if (role instanceof PartitionRole.Elected
+                    || (role instanceof PartitionRole.Follower && isolation != FetchIsolation.LOG_END)) {
                 watches.add(watch, this);
             } else {
                 watches.remove(watch);

@@ -56,15 +56,15 @@ import io.millrace.replication.partition.PartitionEvent.TruncationEnded;
 import io.millrace.replication.partition.PartitionEvent.TruncationRequested;
 import io.millrace.replication.partition.PartitionEvent.UrgentAppendRequested;
 import io.millrace.replication.partition.PartitionEvent.VerdictApplied;
-import io.millrace.replication.partition.Role.BehindRemote;
-import io.millrace.replication.partition.Role.CommittedRange;
-import io.millrace.replication.partition.Role.Comparing;
-import io.millrace.replication.partition.Role.Comparison;
-import io.millrace.replication.partition.Role.Elected;
-import io.millrace.replication.partition.Role.Follower;
-import io.millrace.replication.partition.Role.Leader;
-import io.millrace.replication.partition.Role.Opening;
-import io.millrace.replication.partition.Role.Stopped;
+import io.millrace.replication.partition.PartitionRole.BehindRemote;
+import io.millrace.replication.partition.PartitionRole.CommittedRange;
+import io.millrace.replication.partition.PartitionRole.Comparing;
+import io.millrace.replication.partition.PartitionRole.Comparison;
+import io.millrace.replication.partition.PartitionRole.Elected;
+import io.millrace.replication.partition.PartitionRole.Follower;
+import io.millrace.replication.partition.PartitionRole.Leader;
+import io.millrace.replication.partition.PartitionRole.Opening;
+import io.millrace.replication.partition.PartitionRole.Stopped;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogView;
@@ -76,7 +76,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes all decisions of one replica: its {@link Role}, which appends are written and when they are acknowledged, the high
+ * Makes all decisions of one replica: its {@link PartitionRole}, which appends are written and when they are acknowledged, the high
  * watermark, and the in-sync replicas to propose. An event goes in, and effects come out. It has no lock, thread, clock or I/O, and
  * only reads the offsets of its log. Not thread-safe.
  *
@@ -96,7 +96,7 @@ final class PartitionStateMachine {
 
     private LeaderAndEpoch leaderAndEpoch;
     private int minInSyncReplicas;
-    private Role role;
+    private PartitionRole role;
     private PartitionStatus status;
 
     /** Null until the log is open. */
@@ -275,7 +275,7 @@ final class PartitionStateMachine {
         return new Leader(followers, role instanceof Leader leader ? leader.deletions() : new ArrayList<>());
     }
 
-    private void become(Role next) {
+    private void become(PartitionRole next) {
         if (role instanceof Leader leader && !(next instanceof Leader)) {
             Errors error = next instanceof Stopped(Errors stopped) ? stopped : Errors.NOT_LEADER_OR_FOLLOWER;
             leader.deletions().forEach(request -> effects.add(new FailDeletion(request, error)));

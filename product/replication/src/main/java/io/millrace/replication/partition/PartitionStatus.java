@@ -11,7 +11,7 @@ import org.apache.kafka.common.protocol.Errors;
  */
 record PartitionStatus(
         LeaderAndEpoch leaderAndEpoch,
-        Role role,
+        PartitionRole role,
         boolean logOpen,
         boolean logConfirmed,
         boolean appendsPaused,
@@ -19,27 +19,27 @@ record PartitionStatus(
 
     /** NONE, or the error of all requests. */
     Errors stopped() {
-        return role instanceof Role.Stopped(Errors error) ? error : Errors.NONE;
+        return role instanceof PartitionRole.Stopped(Errors error) ? error : Errors.NONE;
     }
 
     /** Whether this broker is elected, but rejects requests because its log may lack records. */
     boolean isIncomplete() {
-        return role instanceof Role.Comparing || role instanceof Role.BehindRemote;
+        return role instanceof PartitionRole.Comparing || role instanceof PartitionRole.BehindRemote;
     }
 
     /** See {@link Partition#check}. */
     Errors checkLeader(int currentLeaderEpoch) {
-        if (role instanceof Role.Stopped(Errors error)) {
+        if (role instanceof PartitionRole.Stopped(Errors error)) {
             return error;
         }
         Errors error = leaderAndEpoch.checkEpoch(currentLeaderEpoch);
-        boolean serves = role instanceof Role.Leader || role instanceof Role.Opening;
+        boolean serves = role instanceof PartitionRole.Leader || role instanceof PartitionRole.Opening;
         return error != Errors.NONE || serves ? error : Errors.NOT_LEADER_OR_FOLLOWER;
     }
 
     /** A follower whose log may be short serves no consumers. Its end would make them reset their offsets. */
     Errors checkReplica(int currentLeaderEpoch) {
-        return role instanceof Role.Follower && (logConfirmed || leaderAndEpoch.isInSync())
+        return role instanceof PartitionRole.Follower && (logConfirmed || leaderAndEpoch.isInSync())
                 ? leaderAndEpoch.checkEpoch(currentLeaderEpoch)
                 : checkLeader(currentLeaderEpoch);
     }

@@ -7,7 +7,7 @@
  *    | PartitionEvent
  *    v                ^ PartitionEffect
  * PartitionStateMachine    decides, without locks, threads, clocks or I/O
- *    Role                  follower, leader, the steps between them, stopped
+ *    PartitionRole         follower, leader, the steps between them, stopped
  *    Followers             their positions, and the next in-sync set
  *    HighWatermark         the durable and the committed end
  *    LogConfirmation       whether the log is known to be complete

@@ -52,7 +52,7 @@ import io.millrace.replication.partition.PartitionEvent.TimeoutsChecked;
 import io.millrace.replication.partition.PartitionEvent.TruncationEnded;
 import io.millrace.replication.partition.PartitionEvent.TruncationRequested;
 import io.millrace.replication.partition.PartitionEvent.VerdictApplied;
-import io.millrace.replication.partition.Role.DelayedDeletion;
+import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogPosition;
@@ -300,7 +300,7 @@ final class Transcript {
     private void leaderResponds(Line line) {
         int epoch = line.number("epoch", image.leaderEpoch());
         int highWatermark = line.number("high-watermark", 0);
-        step(new LeaderCommitted(epoch, new Role.CommittedRange(0, highWatermark)));
+        step(new LeaderCommitted(epoch, new PartitionRole.CommittedRange(0, highWatermark)));
         step(new LeaderHighWatermark(epoch, highWatermark));
     }
 

@@ -20,16 +20,16 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An elected broker skips the roles that its log does not need. Every role can end as Stopped.
  */
-sealed interface Role {
+sealed interface PartitionRole {
     /**
      * Another broker leads, or none.
      *
      * @param atLeader the last report of this epoch's leader. Null without one, or if the log was confirmed before
      */
-    record Follower(@Nullable CommittedRange atLeader) implements Role {}
+    record Follower(@Nullable CommittedRange atLeader) implements PartitionRole {}
 
     /** The cluster image names this broker as the leader. */
-    sealed interface Elected extends Role {
+    sealed interface Elected extends PartitionRole {
         Followers followers();
     }
 
@@ -50,7 +50,7 @@ sealed interface Role {
     record Leader(Followers followers, List<DelayedDeletion> deletions) implements Elected {}
 
     /** This broker no longer hosts the partition, or its log directory is offline. All requests fail with the error. */
-    record Stopped(Errors error) implements Role {}
+    record Stopped(Errors error) implements PartitionRole {}
 
     /** All committed records of a leader. */
     record CommittedRange(long startOffset, long endOffset) {}

@@ -337,10 +337,10 @@ final class BrokerStartup {
         boolean isRestart = metadata.log().image().brokers().containsKey(metadata.brokerId());
         metadata.node().register(endpoints, storage.logDirs());
         storage.logDirs().reconcile(metadata.node().isMember());
-        AdminUserBootstrap.Commands commands = command -> StartupWait.apply(metadata.log(), command);
+        AdminUserBootstrap.Commands commands = command -> StartupWait.applyUntilConfirmed(metadata.log(), command);
         var announcement = metadata.config().announceMinInSync(metadata.log().image());
         if (announcement.isPresent()) {
-            StartupWait.apply(metadata.node().metadata(), announcement.get());
+            StartupWait.applyUntilConfirmed(metadata.node().metadata(), announcement.get());
         }
         if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
             if (FirstSuperUser.isAnonymous(config.listeners())

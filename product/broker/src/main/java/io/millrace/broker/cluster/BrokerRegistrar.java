@@ -51,8 +51,7 @@ record BrokerRegistrar(Path metaDirectory, MetadataLog metadata, RatisMetadataLo
         }
         awaitPermission(
                 broker.id(), previousRun.map(CleanShutdownFile::incarnation).orElse(broker.incarnation()));
-        CommandResult result = StartupWait.await(metadata.submit(new RegisterBroker(broker, loss)))
-                .result();
+        CommandResult result = StartupWait.confirmed(metadata, new RegisterBroker(broker, loss));
         if (result instanceof CommandResult.Refused refused) {
             throw new IOException("The cluster refuses to register this broker: " + refused.message());
         }

@@ -29,7 +29,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -208,7 +207,7 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         try {
             return StartupWait.await(quorum.latest(), StartupWait.USUAL).isPresent();
         } catch (IOException e) {
-            if (e.getCause() instanceof TimeoutException) {
+            if (StartupWait.isUnconfirmed(e)) {
                 return false;
             }
             throw e;

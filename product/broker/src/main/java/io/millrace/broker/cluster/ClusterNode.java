@@ -129,7 +129,7 @@ public final class ClusterNode implements AutoCloseable {
         MemberMode member = new MemberMode(settings, identity, metadata);
         try {
             bootstrap.catchUp(identity, member.metadataQuorum());
-            StartupWait.apply(
+            StartupWait.applyUntilConfirmed(
                     metadata, settings.admission(identity.brokerId(), identity.directoryId(), bootstrap.address()));
             return new ClusterNode(settings, router, identity, metadata, witness, member);
         } catch (IOException | RuntimeException e) {

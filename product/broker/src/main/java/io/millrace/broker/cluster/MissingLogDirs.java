@@ -71,7 +71,7 @@ public final class MissingLogDirs {
                 lost(image, stored, partition -> partition.replicas().contains(brokerId), brokerId);
         if (!lost.isEmpty()) {
             LOG.warn("A log directory is missing. These replicas are fetched from other brokers: {}", lost);
-            StartupWait.apply(metadata, new AssignDirectories(brokerId, self.epoch(), lost));
+            StartupWait.applyUntilConfirmed(metadata, new AssignDirectories(brokerId, self.epoch(), lost));
         }
         return true;
     }

@@ -22,6 +22,8 @@ public final class StartupWait {
     /** Most waits end sooner. The reason for a longer one is logged. */
     public static final Duration USUAL = Duration.ofSeconds(3);
 
+    private static final long RETRY_MS = 200;
+
     private StartupWait() {}
 
     public static <T> T await(Future<T> future) throws IOException {
@@ -64,6 +66,38 @@ public final class StartupWait {
         if (await(metadata.submit(command)).result() instanceof CommandResult.Refused refused) {
             throw new IOException(refused.message());
         }
+    }
+
+    /**
+     * As {@link #apply}, but submits the command again as long as the quorum does not confirm it in time. A broker that starts has nothing
+     * else to do, and its next start would be no faster.
+     *
+     * @param command may be applied more than once
+     */
+    public static void applyUntilConfirmed(MetadataLog metadata, MetadataCommand command) throws IOException {
+        if (confirmed(metadata, command) instanceof CommandResult.Refused refused) {
+            throw new IOException(refused.message());
+        }
+    }
+
+    /** As {@link #applyUntilConfirmed}, and returns a refusal, too. */
+    public static CommandResult confirmed(MetadataLog metadata, MetadataCommand command) throws IOException {
+        while (true) {
+            try {
+                return await(metadata.submit(command)).result();
+            } catch (IOException e) {
+                if (!isUnconfirmed(e)) {
+                    throw e;
+                }
+                LOG.warn("This broker goes on waiting for the cluster. {}", e.getMessage());
+                sleep(RETRY_MS);
+            }
+        }
+    }
+
+    /** Whether a wait has failed only because the metadata quorum took too long. */
+    public static boolean isUnconfirmed(IOException failure) {
+        return failure.getCause() instanceof org.apache.kafka.common.errors.TimeoutException;
     }
 
     public static void sleep(long ms) throws IOException {

@@ -16,6 +16,7 @@ import io.millrace.metadata.ratis.state.VoterPlan;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
@@ -89,11 +90,10 @@ final class MemberMode implements ClusterMode {
     /** False for one of two brokers, which becomes a voter only after it is unfenced. */
     private boolean isBecomingVoter() {
         ClusterImage image = metadata.image();
-        List<Integer> eligible = image.members().values().stream()
+        List<ClusterMember> eligible = image.members().values().stream()
                 .filter(broker -> broker.mayVote() && image.brokers().containsKey(broker.id()))
-                .map(ClusterMember::id)
                 .toList();
-        if (eligible.size() <= 2 || !eligible.contains(identity.brokerId())) {
+        if (eligible.size() <= 2 || eligible.stream().noneMatch(broker -> broker.id() == identity.brokerId())) {
             return false;
         }
         List<String> voters = quorum.membership().members().stream()
@@ -102,7 +102,10 @@ final class MemberMode implements ClusterMode {
                 .toList();
         return voters.contains(RatisSettings.peerId(identity))
                 ? quorum.membership().isChanging()
-                : voters.size() < VoterPlan.voters(eligible.size());
+                : voters.size()
+                        < VoterPlan.voters(eligible.stream()
+                                .map(broker -> Objects.requireNonNullElse(broker.rack(), ""))
+                                .toList());
     }
 
     /** Completes when another process has registered with this broker's id. */

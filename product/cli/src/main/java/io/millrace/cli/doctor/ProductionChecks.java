@@ -50,6 +50,9 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
     void run(ClusterFacts facts) {
         var reports = new CheckedReports(diagnosis, facts, _ -> true);
         diagnosis.check("machines", () -> machines(diagnosis, facts.brokers()));
+        if (facts.brokers().stream().anyMatch(Node::hasRack)) {
+            diagnosis.check("racks", () -> new RackLosses(diagnosis, facts).check());
+        }
         diagnosis.check("processes", () -> processes(diagnosis, reports.rows(Subject.BROKERS, BrokerRow.class)));
         diagnosis.check("settings", this::settings);
         diagnosis.check("durability", this::durability);

@@ -1,10 +1,12 @@
 package io.millrace.metadata.ratis.state;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -16,12 +18,15 @@ import java.util.stream.Collectors;
  *       three brokers on there are three voters, from five on five. Four voters tolerate no more failures than three, and more than five
  *       slow down each commit.
  *   <li>Voters keep their role. A voter that fails is replaced first and removed then, if there is a replacement.
+ *   <li>The loss of one rack leaves a majority, if any choice of voters achieves that. For this, running voters are exchanged, and three
+ *       are preferred to five. A broker without a rack counts as a rack of its own.
  *   <li>A change adds or removes one voter, so the majorities before and after it overlap.
  *   <li>All other brokers are observers, outside the Raft group.
  * </ul>
  */
 public final class VoterPlan {
     private static final int MAX_VOTERS = 5;
+    private static final int MIN_VOTERS_FOR_A_FAILURE = 3;
 
     private final Map<String, Candidate> candidates;
     private final List<QuorumMember> members;
@@ -62,16 +67,36 @@ public final class VoterPlan {
         return new VoterPlan(members, candidates).next();
     }
 
-    /** The number of voters among this many brokers that may vote. */
-    public static int voters(int brokers) {
-        if (brokers >= MAX_VOTERS) {
-            return MAX_VOTERS;
+    /**
+     * Returns the number of voters.
+     *
+     * @param racks of all brokers that may vote; empty where unknown
+     */
+    public static int voters(List<String> racks) {
+        if (racks.size() < MAX_VOTERS) {
+            return Math.min(racks.size(), MIN_VOTERS_FOR_A_FAILURE);
         }
-        return brokers == 4 ? 3 : brokers;
+        return !canSurviveAnyRack(racks, MAX_VOTERS) && canSurviveAnyRack(racks, MIN_VOTERS_FOR_A_FAILURE)
+                ? MIN_VOTERS_FOR_A_FAILURE
+                : MAX_VOTERS;
+    }
+
+    /** Whether this many voters can be chosen so that a majority is left without any one rack. */
+    private static boolean canSurviveAnyRack(List<String> racks, int voters) {
+        long usable = racks.stream().filter(String::isEmpty).count();
+        for (String rack : Set.copyOf(racks)) {
+            usable += rack.isEmpty() ? 0 : Math.min(Collections.frequency(racks, rack), minority(voters));
+        }
+        return voters >= MIN_VOTERS_FOR_A_FAILURE && usable >= voters;
+    }
+
+    /** The most voters whose loss leaves a majority. */
+    private static int minority(int voters) {
+        return (voters - 1) / 2;
     }
 
     private Optional<List<QuorumMember>> next() {
-        return removeListeners().or(this::addVoter).or(this::removeVoter);
+        return removeListeners().or(this::addVoter).or(this::removeVoter).or(this::spreadOverRacks);
     }
 
     /** A group has listeners from the time before its feature level was raised. */
@@ -82,15 +107,49 @@ public final class VoterPlan {
     }
 
     private Optional<List<QuorumMember>> addVoter() {
-        if (usableVoters() >= targetVoters()) {
-            return Optional.empty();
-        }
+        return usableVoters() < targetVoters() ? bestObserver().map(this::with) : Optional.empty();
+    }
+
+    private Optional<Candidate> bestObserver() {
         return candidates.values().stream()
                 .filter(candidate -> candidate.isUsableVoter() && candidate.isReachable())
                 .filter(candidate ->
                         members.stream().noneMatch(member -> member.peer().equals(candidate.peer())))
-                .min(Comparator.comparingLong(this::votersInSameRack).thenComparing(Candidate::peer))
-                .map(this::with);
+                .min(Comparator.comparingLong(this::votersInSameRack).thenComparing(Candidate::peer));
+    }
+
+    /**
+     * Moves a vote away from a rack whose loss would leave no majority: first adds an observer of another rack, then removes a voter. It
+     * waits while any voter is away, because the quorum tolerates less during the exchange.
+     */
+    private Optional<List<QuorumMember>> spreadOverRacks() {
+        List<Candidate> voters = members.stream()
+                .flatMap(member -> candidate(member).stream())
+                .filter(Candidate::isReachable)
+                .toList();
+        int target = targetVoters();
+        if (voters.size() < members.size() || !canSurviveAnyRack(racks(), target)) {
+            return Optional.empty();
+        }
+        return voters.stream()
+                .max(Comparator.comparingLong(this::votersInSameRack).thenComparing(Candidate::peer))
+                .filter(crowded -> votersInSameRack(crowded) > minority(Math.min(voters.size(), target)))
+                .flatMap(crowded -> voters.size() > target
+                        ? Optional.of(without(crowded.peer()))
+                        : bestObserver()
+                                .filter(observer -> votersInSameRack(observer) < minority(target))
+                                .map(this::with));
+    }
+
+    private List<QuorumMember> without(String peer) {
+        return members.stream().filter(member -> !member.peer().equals(peer)).toList();
+    }
+
+    private List<String> racks() {
+        return candidates.values().stream()
+                .filter(Candidate::mayVote)
+                .map(Candidate::rack)
+                .toList();
     }
 
     private List<QuorumMember> with(Candidate added) {
@@ -99,12 +158,12 @@ public final class VoterPlan {
         return List.copyOf(more);
     }
 
-    private long votersInSameRack(Candidate observer) {
+    private long votersInSameRack(Candidate broker) {
         return members.stream()
                 .flatMap(member -> candidate(member).stream())
                 .filter(voter -> voter.isUsableVoter()
                         && !voter.rack().isEmpty()
-                        && voter.rack().equals(observer.rack()))
+                        && voter.rack().equals(broker.rack()))
                 .count();
     }
 
@@ -115,9 +174,7 @@ public final class VoterPlan {
                 .filter(member -> !isUsableVoter(member))
                 .filter(member -> usableVoters() > 0 && (isReplaced || !mayVote(member)))
                 .min(Comparator.comparingInt(this::removalOrder).thenComparing(QuorumMember::peer))
-                .map(leaving -> members.stream()
-                        .filter(member -> !member.equals(leaving))
-                        .toList());
+                .map(leaving -> without(leaving.peer()));
     }
 
     /** The remaining voters must commit the change. A peer that has left the cluster never votes again, and an absent one may not. */
@@ -145,7 +202,7 @@ public final class VoterPlan {
         List<Candidate> mayVote =
                 candidates.values().stream().filter(Candidate::mayVote).toList();
         if (mayVote.size() != 2) {
-            return voters(mayVote.size());
+            return voters(racks());
         }
         return Math.max(
                 1, (int) mayVote.stream().filter(Candidate::isUsableVoter).count());

@@ -199,6 +199,81 @@ class VoterPlanTest {
         assertThat(voters(planned(SINGLE, candidates))).contains("1", "4", "5");
     }
 
+    /** Each letter is the rack of a broker, and a dash one without a rack. They join in this order, each after the plan has settled. */
+    private static List<QuorumMember> afterJoining(String racks) {
+        List<QuorumMember> members = SINGLE;
+        for (int count = 1; count <= racks.length(); count++) {
+            members = planned(members, inRacks(racks.substring(0, count)));
+        }
+        return members;
+    }
+
+    private static List<Candidate> inRacks(String racks) {
+        return IntStream.range(0, racks.length())
+                .mapToObj(i -> candidate(i + 1, racks.substring(i, i + 1).replace("-", ""), true))
+                .toList();
+    }
+
+    private static boolean survivesAnyRack(String racks, List<Integer> voters) {
+        return racks.chars()
+                .filter(rack -> rack != '-')
+                .allMatch(rack -> 2
+                                * voters.stream()
+                                        .filter(id -> racks.charAt(id - 1) != rack)
+                                        .count()
+                        > voters.size());
+    }
+
+    /** Tries all sets of three and five voters, without the arithmetic of the plan. */
+    private static boolean anyVotersSurvive(String racks, int size) {
+        return IntStream.range(0, 1 << racks.length())
+                .filter(set -> Integer.bitCount(set) == size)
+                .mapToObj(set -> IntStream.rangeClosed(1, racks.length())
+                        .filter(id -> (set >> (id - 1) & 1) == 1)
+                        .boxed()
+                        .toList())
+                .anyMatch(voters -> survivesAnyRack(racks, voters));
+    }
+
+    @Test
+    void noRackHoldsAMajorityThatCouldBeAvoidedInAnyOrderOfJoining() {
+        for (int brokers = 3; brokers <= 6; brokers++) {
+            for (int order = 0; order < 1 << (2 * brokers); order++) {
+                int digits = order;
+                String racks = IntStream.range(0, brokers)
+                        .mapToObj(i -> String.valueOf("abc-".charAt(digits >> (2 * i) & 3)))
+                        .collect(Collectors.joining());
+                List<Integer> voters = voters(afterJoining(racks)).stream()
+                        .map(Integer::valueOf)
+                        .toList();
+                boolean withThree = anyVotersSurvive(racks, 3);
+                boolean withFive = anyVotersSurvive(racks, 5);
+
+                assertThat(survivesAnyRack(racks, voters)).as(racks).isEqualTo(withThree || withFive);
+                assertThat(voters).as(racks).hasSize(brokers < 5 || (withThree && !withFive) ? 3 : 5);
+            }
+        }
+    }
+
+    @Test
+    void exchangesNoVoterWhileOneIsAway() {
+        List<QuorumMember> three = afterJoining("aab");
+        List<Candidate> candidates = new ArrayList<>(inRacks("aabc"));
+        candidates.set(2, candidate(3, "b", Availability.UNREACHABLE));
+
+        assertThat(VoterPlan.next(three, candidates)).isEmpty();
+    }
+
+    @Test
+    void returnsTheVoteToARackThatWasLost() {
+        List<Candidate> withoutC = new ArrayList<>(inRacks("abca"));
+        withoutC.set(2, candidate(3, "c", Availability.LOST));
+        List<QuorumMember> replaced = planned(afterJoining("abca"), withoutC);
+        assertThat(voters(replaced)).containsExactlyInAnyOrder("1", "2", "4");
+
+        assertThat(voters(planned(replaced, inRacks("abca")))).containsExactlyInAnyOrder("1", "2", "3");
+    }
+
     @Test
     void changesAtMostOneVoterAtATimeAndKeepsTheLast() {
         long seed = TestSeed.next();

@@ -27,7 +27,12 @@ import org.slf4j.LoggerFactory;
 final class ActiveController {
     private static final Logger LOG = LoggerFactory.getLogger(ActiveController.class);
 
+    /** Several heartbeats of the quorum, and less than half of a usual session. */
+    private static final long VOTER_ANSWERS_WITHIN_MS = 1_000;
+
     private final int brokerId;
+    private final long heartbeatNanos;
+    private final TransferAttempts transfers;
     private final QuorumMembership membership;
     private final ControllerTasks tasks;
     private final QuorumVoters voters;
@@ -36,7 +41,9 @@ final class ActiveController {
     /** Members that have been admitted but have not registered, with the time at which this broker learned of them. */
     private volatile Map<ClusterMember, Long> unregisteredSince = Map.of();
 
-    ActiveController(int brokerId, QuorumMembership membership, ControllerTasks tasks) {
+    ActiveController(int brokerId, QuorumMembership membership, ControllerTasks tasks, long heartbeatNanos) {
+        this.heartbeatNanos = heartbeatNanos;
+        this.transfers = new TransferAttempts(ControllerTransfer.of(brokerId, membership));
         this.brokerId = brokerId;
         this.membership = membership;
         this.tasks = tasks;
@@ -67,9 +74,37 @@ final class ActiveController {
                     .ifPresent(tasks::setFormerController);
         }
         tasks.tick();
+        stepDownIfUnreachable();
         updateUnregistered(image, nowNanos);
         // The image may be older than the new term, and lack brokers that have joined since.
         voters.tick(image, nowNanos, currentTerm.isPresent() && !termChanged);
+    }
+
+    /**
+     * The quorum runs on the connections that its leader opens, and heartbeats on those that the brokers open. A controller that nobody can
+     * connect to would stay the leader, and fence all other brokers.
+     */
+    private void stepDownIfUnreachable() {
+        Set<Integer> overdue = tasks.overdueBrokers(heartbeatNanos);
+        if (overdue.size() < 2) {
+            return;
+        }
+        List<QuorumState.Member> cutOff =
+                membership.quorum().majorityThatCannotReachLeader(overdue, VOTER_ANSWERS_WITHIN_MS);
+        if (cutOff.isEmpty()) {
+            return;
+        }
+        tasks.extendSessions(overdue);
+        if (!transfers.isRunning()) {
+            String successor = transfers.start(cutOff.stream()
+                    .map(voter -> RatisSettings.peerId(voter.brokerId(), voter.directory()))
+                    .toList());
+            LOG.warn(
+                    "The brokers {} answer this controller, but their heartbeats do not arrive. Transferring the controller role to"
+                            + " broker {}. Check that other brokers can connect to the advertised address of this one",
+                    cutOff.stream().map(QuorumState.Member::brokerId).toList(),
+                    RatisSettings.brokerId(successor));
+        }
     }
 
     /** Brokers whose addresses refuse connections, with the time since when they do. */

@@ -55,8 +55,9 @@ final class ClusterTasks implements AutoCloseable {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.quorum = quorum;
+        long heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(settings.heartbeatMs());
         ControllerTasks tasks = new ControllerTasks(metadata, settings.controller(), System::nanoTime);
-        controller = new ActiveController(brokerId, quorum.membership(), tasks);
+        controller = new ActiveController(brokerId, quorum.membership(), tasks, heartbeatNanos);
         quorum.setControllerRequestHandler(
                 request -> ControllerRequestCodec.handle(tasks, controller::quorum, request));
         balancing = new BalanceTask(metadata, tasks, background);
@@ -66,7 +67,7 @@ final class ClusterTasks implements AutoCloseable {
                 brokerId,
                 metadata,
                 quorum::sendToController,
-                TimeUnit.MILLISECONDS.toNanos(settings.heartbeatMs()),
+                heartbeatNanos,
                 settings.controller().sessionNanos());
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("cluster").daemon().factory());

@@ -198,6 +198,30 @@ public final class BrokerLiveness {
                 .toList();
     }
 
+    /**
+     * Returns the unfenced brokers whose heartbeats are overdue, before their sessions expire. One that has sent none to this controller
+     * gets longer, because it may be starting.
+     *
+     * @param intervalNanos between two heartbeats of a broker
+     */
+    public Set<Integer> overdue(ClusterImage image, long intervalNanos, long now) {
+        long latest = sessionNanos - sessionNanos / FIRST_HEARTBEAT_PART;
+        long usual = Math.min(latest, Math.max(sessionNanos / 2, 2 * intervalNanos));
+        Set<Integer> overdue = new HashSet<>();
+        sessions.forEach((id, session) -> {
+            if (now - session.lastHeartbeat() >= (session.version() > 0 ? usual : latest) && image.isActiveBroker(id)) {
+                overdue.add(id);
+            }
+        });
+        return overdue;
+    }
+
+    /** Gives these brokers a full session, because the controller may be the one that cannot be reached. */
+    public void extendSessions(Set<Integer> brokers, long now) {
+        brokers.forEach(id ->
+                sessions.computeIfPresent(id, (_, session) -> new Session(session.epoch(), now, session.version())));
+    }
+
     private long lastHeartbeat(BrokerRegistration broker) {
         @Nullable Session session = sessions.get(broker.id());
         return session == null ? Long.MIN_VALUE : session.lastHeartbeat();

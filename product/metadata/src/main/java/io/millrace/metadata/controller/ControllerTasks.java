@@ -135,6 +135,21 @@ public final class ControllerTasks {
         withLock(() -> liveness.setFormerController(broker));
     }
 
+    /** See {@link BrokerLiveness#overdue}. Empty unless this broker is the controller. */
+    public Set<Integer> overdueBrokers(long heartbeatNanos) {
+        lock.lock();
+        try {
+            return active ? liveness.overdue(log.image(), heartbeatNanos, nanoTime.getAsLong()) : Set.of();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** See {@link BrokerLiveness#extendSessions}. */
+    public void extendSessions(Set<Integer> brokers) {
+        withLock(() -> liveness.extendSessions(brokers, nanoTime.getAsLong()));
+    }
+
     /** See {@link BrokerLiveness#mayRegister}. NOT_CONTROLLER if another broker has to decide. */
     public Errors mayRegister(int brokerId, Uuid incarnation) {
         lock.lock();

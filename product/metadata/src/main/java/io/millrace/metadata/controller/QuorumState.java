@@ -1,6 +1,7 @@
 package io.millrace.metadata.controller;
 
 import java.util.List;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -15,6 +16,22 @@ public record QuorumState(int leaderId, long term, long committed, List<Member> 
 
     public QuorumState {
         members = List.copyOf(members);
+    }
+
+    /**
+     * Returns the voters that answer the leader, but whose own requests do not arrive, if they are a majority. The leader is then the one
+     * that cannot be reached. Otherwise returns none.
+     *
+     * @param overdue the brokers whose heartbeats are missing
+     * @param answeredWithinMs a voter that was silent for longer may be down
+     */
+    public List<Member> majorityThatCannotReachLeader(Set<Integer> overdue, long answeredWithinMs) {
+        List<Member> voters = members.stream().filter(Member::votes).toList();
+        List<Member> cutOff = voters.stream()
+                .filter(voter -> voter.brokerId() != leaderId && overdue.contains(voter.brokerId()))
+                .filter(voter -> voter.silentMs() >= 0 && voter.silentMs() <= answeredWithinMs)
+                .toList();
+        return 2 * cutOff.size() > voters.size() ? cutOff : List.of();
     }
 
     /**

@@ -22,6 +22,7 @@ import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -235,5 +236,34 @@ class BrokerLivenessTest {
                 .containsExactly(new MarkDirectoriesOffline(0, broker(0).epoch(), List.of(two)));
         commands.forEach(this::apply);
         assertThat(liveness.heartbeat(failed, image, 2).commands()).isEmpty();
+    }
+
+    @Test
+    void reportsOverdueHeartbeatsAfterHalfASessionOrTwoIntervals() {
+        heartbeat(0, 5, 1_000, false);
+
+        assertThat(liveness.overdue(image, 2_000, 5_400)).isEmpty();
+        assertThat(liveness.overdue(image, 2_000, 5_500)).containsExactly(0);
+        assertThat(liveness.overdue(image, 3_000, 6_900)).isEmpty();
+        assertThat(liveness.overdue(image, 8_000, 9_000))
+                .as("before the session expires")
+                .containsExactly(0);
+    }
+
+    @Test
+    void waitsLongerForTheFirstHeartbeatAndNeverForAFencedBroker() {
+        assertThat(liveness.overdue(image, 2_000, 7_900)).isEmpty();
+        assertThat(liveness.overdue(image, 2_000, 8_000)).containsExactly(0);
+    }
+
+    @Test
+    void doesNotFenceABrokerWhoseSessionWasExtended() {
+        checkUntil(0, 8_000);
+        liveness.extendSessions(Set.of(0), 8_000);
+
+        checkUntil(8_000, 16_000);
+        assertThat(broker(0).state()).isEqualTo(BrokerState.UNFENCED);
+        check(17_000);
+        assertThat(broker(0).state()).isEqualTo(BrokerState.FENCED);
     }
 }

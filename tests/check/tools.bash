@@ -32,7 +32,7 @@ can_test_packages() { command -v dpkg-deb >/dev/null && unshare --mount --net --
 # Prints the Debian packages of the programs that are missing.
 missing_packages() {
   local each
-  for each in kcat:kcat jq:jq node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl wrk:wrk openssl:openssl; do
+  for each in kcat:kcat jq:jq node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl wrk:wrk openssl:openssl faketime:faketime; do
     command -v "${each%:*}" >/dev/null || echo "${each#*:}"
   done
   for each in confluent_kafka:confluent-kafka kafka:kafka snappy:snappy lz4.frame:lz4 zstandard:zstandard; do

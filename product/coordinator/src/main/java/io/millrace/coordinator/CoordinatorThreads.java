@@ -1,6 +1,7 @@
 package io.millrace.coordinator;
 
 import io.millrace.system.BlockingPool;
+import java.time.InstantSource;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
@@ -24,8 +25,16 @@ public final class CoordinatorThreads implements AutoCloseable {
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("coordinator-timer").factory());
 
-    /** @param workers the most threads that execute commands */
+    private final InstantSource clock;
+
+    /** With the clock of the machine. */
     public CoordinatorThreads(int workers) {
+        this(workers, InstantSource.system());
+    }
+
+    /** @param workers the most threads that execute commands */
+    public CoordinatorThreads(int workers, InstantSource clock) {
+        this.clock = clock;
         this.workers = new ThreadPoolExecutor(
                 workers,
                 workers,
@@ -39,13 +48,13 @@ public final class CoordinatorThreads implements AutoCloseable {
         timer.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
     }
 
-    /** The environment of a coordinator with this log, these threads and the system's clocks. */
+    /** The environment of a coordinator with this log, these threads and their clocks. */
     public ShardEnvironment environment(ShardLog log) {
-        return new ShardEnvironment(log, CoordinatorThreads::now, this::schedule, workers, loader);
+        return new ShardEnvironment(log, this::now, this::schedule, workers, loader);
     }
 
-    private static Timestamps now() {
-        return new Timestamps(System.currentTimeMillis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    private Timestamps now() {
+        return new Timestamps(clock.millis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     WakeTimer.Wake schedule(long delayMs, Runnable task) {

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -9,6 +10,14 @@ import java.util.concurrent.CompletableFuture;
 public interface MetadataLog extends AutoCloseable {
     /** The image after the last command that this broker has applied. */
     ClusterImage image();
+
+    /**
+     * The time of day for all that expires, and for the stamps that it expires by. In a cluster it is one that a majority of the voters
+     * agrees with.
+     */
+    default InstantSource clock() {
+        return InstantSource.system();
+    }
 
     /**
      * Completes with an image that includes every command acknowledged by any broker before this call. In a cluster, {@link #image} can

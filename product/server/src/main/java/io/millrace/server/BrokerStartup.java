@@ -465,7 +465,7 @@ final class BrokerStartup {
         LocalLogDirs logDirs = storage.logDirs();
         HangingTransactionAborter aborter = opened.add(new HangingTransactionAborter(
                 logDirs.replicas(),
-                metadata.log()::image,
+                metadata.log(),
                 brokers.requests(),
                 new LocalMarkerWriter(services.components().groups()),
                 values.intValue(BrokerTransactionKeys.MAX_TIMEOUT_MS)));

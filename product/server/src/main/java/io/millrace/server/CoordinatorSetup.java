@@ -73,7 +73,7 @@ final class CoordinatorSetup {
         this.replicas = replicas;
         this.topicSettings = topicSettings;
         this.opened = opened;
-        this.threads = opened.add(new CoordinatorThreads(WORKERS));
+        this.threads = opened.add(new CoordinatorThreads(WORKERS, metadata.clock()));
         this.consumerGroups = CoordinatorSettings.consumerGroups(current);
     }
 

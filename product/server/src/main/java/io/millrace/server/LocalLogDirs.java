@@ -82,7 +82,8 @@ final class LocalLogDirs implements LogDirStatus {
                                 config.directories(),
                                 log -> settings.log(metadata.image(), log),
                                 openFiles)
-                        .withProducerBudget(producers),
+                        .withProducerBudget(producers)
+                        .withClock(metadata.clock()),
                 new PreviousLogDirs(log -> existed(log, image, metadata.image()), ids.missing(), ids.returning()));
         return new LocalLogDirs(config, metadata, ids, logs, new Replicas(identity.brokerId(), logs, settings));
     }

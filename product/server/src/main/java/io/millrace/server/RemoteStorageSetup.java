@@ -42,7 +42,6 @@ import io.millrace.storage.PartitionLog;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -207,7 +206,7 @@ final class RemoteStorageSetup {
                 copyQuota,
                 UploadLoop.on(loop),
                 copiers,
-                InstantSource.system(),
+                metadata.log().clock(),
                 System::nanoTime,
                 () -> ThreadLocalRandom.current().nextLong());
         RemoteUploads uploads = opened.add(new RemoteUploads(environment, UploadedReplica.of(replicas)));

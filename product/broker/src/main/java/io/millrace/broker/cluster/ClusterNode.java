@@ -131,6 +131,7 @@ public final class ClusterNode implements AutoCloseable {
             bootstrap.catchUp(identity, member.metadataQuorum());
             StartupWait.applyUntilConfirmed(
                     metadata, settings.admission(identity.brokerId(), identity.directoryId(), bootstrap.address()));
+            member.awaitAgreedTime();
             return new ClusterNode(settings, router, identity, metadata, witness, member);
         } catch (IOException | RuntimeException e) {
             member.close();

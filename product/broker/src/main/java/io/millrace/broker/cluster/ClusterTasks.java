@@ -10,6 +10,7 @@ import io.millrace.metadata.controller.BalanceTask;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.ratis.RatisMetadataLog;
 import io.millrace.metadata.ratis.RatisSettings;
+import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -33,6 +34,7 @@ final class ClusterTasks implements AutoCloseable {
     private final ActiveController controller;
     private final BalanceTask balancing;
     private final BrokerHeartbeats heartbeats;
+    private final ClockExchange clocks;
     private final ControllerTransfer transfer;
     private final MaintenanceHandover handover;
     private final ScheduledThreadPoolExecutor timer;
@@ -51,7 +53,7 @@ final class ClusterTasks implements AutoCloseable {
             LoadReporter load,
             FullDiskReporter full) {}
 
-    ClusterTasks(int brokerId, MetadataLog metadata, RatisMetadataLog quorum, NodeSettings settings) {
+    ClusterTasks(int brokerId, UpgradableMetadataLog metadata, RatisMetadataLog quorum, NodeSettings settings) {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.quorum = quorum;
@@ -69,9 +71,14 @@ final class ClusterTasks implements AutoCloseable {
                 quorum::sendToController,
                 heartbeatNanos,
                 settings.controller().sessionNanos());
+        clocks = new ClockExchange(brokerId, metadata.clock(), quorum::sendToController);
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("cluster").daemon().factory());
         var _ = timer.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+    }
+
+    ClockExchange clocks() {
+        return clocks;
     }
 
     BrokerHeartbeats heartbeats() {
@@ -111,6 +118,7 @@ final class ClusterTasks implements AutoCloseable {
             controller.tick(image, now);
             handover.tick(image, now);
             heartbeats.tick(now, quorum.membership().leader());
+            clocks.tick(now, quorum.membership().leader());
             balancing.tick(now);
             if (watch != null) {
                 watch.failed.tick(metadata.image());

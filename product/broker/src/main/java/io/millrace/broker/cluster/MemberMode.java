@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
@@ -47,6 +48,15 @@ final class MemberMode implements ClusterMode {
         return quorum;
     }
 
+    /**
+     * Waits for the time that the voters agree on, so that nothing expires by the clock of this machine alone. The wait is limited,
+     * because their clocks may differ, and voters of an older version report none.
+     */
+    void awaitAgreedTime() throws IOException {
+        CompletableFuture<Boolean> agreed = tasks.clocks().start();
+        var _ = StartupWait.await(agreed.completeOnTimeout(false, StartupWait.USUAL.toMillis(), TimeUnit.MILLISECONDS));
+    }
+
     @Override
     public BrokerState stateAtRegistration() {
         return BrokerState.FENCED;
@@ -73,6 +83,7 @@ final class MemberMode implements ClusterMode {
                         DiskProbe.writer(settings.durable()),
                         settings.controller().sessionNanos()),
                 refuseClients);
+        awaitAgreedTime(); // a broker that was the only one has not done so yet
         awaitBecomingVoter();
         StartupWait.await(
                 tasks.heartbeats().serve(incarnation),

@@ -9,6 +9,7 @@ import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateBudget.Priority;
+import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
@@ -96,6 +97,11 @@ final class BudgetedMetadataLog implements MetadataLog {
         long start = System.nanoTime();
         budget.measured(sizes.of(log.image()) + pendingBytes);
         nextMeasurementNanos = start + Math.max(MEASUREMENT_INTERVAL_NANOS, PAUSE_FACTOR * (System.nanoTime() - start));
+    }
+
+    @Override
+    public InstantSource clock() {
+        return log.clock();
     }
 
     @Override

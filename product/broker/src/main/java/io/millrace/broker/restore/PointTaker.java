@@ -74,7 +74,7 @@ final class PointTaker {
         Map<String, Long> objects = points.objects();
         requireKnownHistory();
         keepWrittenPoint(points, objects.keySet());
-        long timeMs = System.currentTimeMillis();
+        long timeMs = metadata.clock().millis();
         ClusterImage before = submit(new MetadataCommand.BeginRestorePoint());
         try {
             return write(points, objects, before, timeMs, acceptsOmissions);

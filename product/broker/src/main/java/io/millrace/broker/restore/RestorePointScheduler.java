@@ -47,7 +47,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     private final AtomicLong failures = new AtomicLong();
     private final Thread thread =
             Thread.ofPlatform().daemon().name("restore-points").unstarted(this::run);
-    private final long startMs = System.currentTimeMillis();
+    private final long startMs;
     private volatile Optional<String> lastError = Optional.empty();
     /** Set when a restore into this cluster has ended, so that the cluster gets a point of its own at once. */
     private final AtomicBoolean restored = new AtomicBoolean();
@@ -69,6 +69,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
             LongSupplier intervalMs) {
         this.brokerId = sources.replicas().brokerId();
         this.metadata = sources.metadata();
+        this.startMs = metadata.clock().millis();
         this.participant = participant;
         this.brokers = brokers;
         this.intervalMs = intervalMs;
@@ -177,8 +178,8 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     }
 
     /** A time far in the future comes from a clock that was wrong, and must not stop the points until then. */
-    private static long remainingMs(long sinceMs, long periodMs) {
-        long elapsedMs = System.currentTimeMillis() - sinceMs;
+    private long remainingMs(long sinceMs, long periodMs) {
+        long elapsedMs = metadata.clock().millis() - sinceMs;
         return elapsedMs < -periodMs ? 0 : periodMs - Math.max(0, elapsedMs);
     }
 
@@ -217,7 +218,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         failures.incrementAndGet();
         searchedWith = Optional.empty();
         failuresInRow++;
-        failedMs = System.currentTimeMillis();
+        failedMs = metadata.clock().millis();
         lastError = Optional.of(String.valueOf(cause.getMessage()));
     }
 

@@ -75,7 +75,7 @@ public final class DeletedTopicSweeper implements MetadataLog.ImageListener, Aut
     }
 
     private void run() {
-        var _ = CompletableFuture.completedFuture(System.currentTimeMillis())
+        var _ = CompletableFuture.completedFuture(metadata.clock().millis())
                 .thenCompose(this::sweep)
                 .whenComplete((submitted, failure) -> {
                     if (failure != null) {

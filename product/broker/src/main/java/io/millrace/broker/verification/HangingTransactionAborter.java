@@ -1,7 +1,7 @@
 package io.millrace.broker.verification;
 
 import io.millrace.broker.verification.TransactionLookup.TransactionPartition;
-import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.RecordImport;
@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
@@ -39,7 +38,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
     private static final long INTERVAL_MS_MAX = 300_000;
 
     private final Replicas replicas;
-    private final Supplier<ClusterImage> image;
+    private final MetadataLog metadata;
     private final TransactionLookup coordinators;
     private final LocalMarkerWriter markers;
     private final long intervalMs;
@@ -52,13 +51,13 @@ public final class HangingTransactionAborter implements AutoCloseable {
     /** @param transactionMsMax transaction.max.timeout.ms */
     public HangingTransactionAborter(
             Replicas replicas,
-            Supplier<ClusterImage> image,
+            MetadataLog metadata,
             BrokerRequests brokers,
             LocalMarkerWriter markers,
             long transactionMsMax) {
         this.replicas = replicas;
-        this.image = image;
-        this.coordinators = new TransactionLookup(brokers, image);
+        this.metadata = metadata;
+        this.coordinators = new TransactionLookup(brokers, metadata::image);
         this.markers = markers;
         this.intervalMs = Math.min(transactionMsMax, INTERVAL_MS_MAX);
         this.idleMsMax = transactionMsMax + intervalMs;
@@ -83,7 +82,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
         try {
             while (!Thread.interrupted()) {
                 Thread.sleep(intervalMs);
-                check(System.currentTimeMillis());
+                check(metadata.clock().millis());
             }
         } catch (InterruptedException interrupted) {
             LOG.debug("The broker is shutting down", interrupted);
@@ -125,7 +124,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
                 if (producer.transactionStart() >= 0
                         && producer.lastActiveMs() <= lastActiveMsMax
                         && producer.producerId()
-                                >= image.get().remote().restorePoints().inheritedProducerIds()
+                                >= metadata.image().remote().restorePoints().inheritedProducerIds()
                         && !RecordImport.isImported(producer.producerId())) {
                     open.add(new HangingTransaction(partition, producer));
                 }
@@ -140,7 +139,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
      */
     private List<Partition> partitionsWithOpenTransactions() {
         List<Partition> partitions = new ArrayList<>();
-        for (TopicImage topic : image.get().topics().values()) {
+        for (TopicImage topic : metadata.image().topics().values()) {
             for (int index = 0; index < topic.partitions().size(); index++) {
                 Partition partition = replicas.partition(topic.name(), index);
                 PartitionLog log = partition == null ? null : partition.logIfOpen();

@@ -64,7 +64,7 @@ class HangingTransactionAborterTest {
                 _ -> CompletableFuture.completedFuture(ShareStateResult.DONE));
         aborter = new HangingTransactionAborter(
                 broker.replicas,
-                broker.cluster.metadata::image,
+                broker.cluster.metadata,
                 new Coordinator(),
                 new LocalMarkerWriter(groups),
                 TRANSACTION_MS_MAX);

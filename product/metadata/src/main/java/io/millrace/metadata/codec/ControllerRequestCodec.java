@@ -7,6 +7,7 @@ import io.millrace.metadata.controller.QuorumState;
 import io.millrace.metadata.load.LoadReport;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -27,6 +28,8 @@ import org.apache.kafka.common.protocol.Errors;
  *                   members [brokerId int32, directory uuid, votes int8, end int64, silentMs int64]
  * 4 load report   = report, as in {@link LoadReportFields}; from feature level 7
  *   response      = error int32
+ * 5 clock         = brokerId int32, timeMs int64. A controller of release 1.0 or older fails it
+ *   response      = isAgreed int8, timeMs int64
  * </pre>
  */
 public final class ControllerRequestCodec {
@@ -34,6 +37,7 @@ public final class ControllerRequestCodec {
     private static final int MAY_REGISTER = 2;
     private static final int QUORUM = 3;
     private static final int LOAD_REPORT = 4;
+    private static final int CLOCK = 5;
     private static final int MEMBER_BYTES = 4 + 16 + 1 + 8 + 8;
 
     private ControllerRequestCodec() {}
@@ -85,6 +89,16 @@ public final class ControllerRequestCodec {
         return mayRegisterResponse(bytes);
     }
 
+    public static byte[] clock(int brokerId, long timeMs) {
+        return new MetadataWriter().int8(CLOCK).int32(brokerId).int64(timeMs).toBytes();
+    }
+
+    /** The time that a majority of the voters agrees on, if there is one. */
+    public static OptionalLong clockResponse(byte[] bytes) {
+        MetadataReader in = new MetadataReader(ByteBuffer.wrap(bytes));
+        return in.bool() ? OptionalLong.of(in.int64()) : OptionalLong.empty();
+    }
+
     public static byte[] quorum() {
         return new MetadataWriter().int8(QUORUM).toBytes();
     }
@@ -120,7 +134,12 @@ public final class ControllerRequestCodec {
                 int brokerId = in.int32();
                 yield CompletableFuture.completedFuture(encode(controller.mayRegister(brokerId, in.uuid())));
             }
-            case QUORUM -> quorum(quorum);
+            case QUORUM -> call(quorum).thenApply(ControllerRequestCodec::encode);
+            case CLOCK -> {
+                int brokerId = in.int32();
+                long timeMs = in.int64();
+                yield call(quorum).thenApply(state -> encode(controller.reportClock(brokerId, timeMs, state.voters())));
+            }
             case LOAD_REPORT -> CompletableFuture.completedFuture(encode(controller.report(LoadReportFields.read(in))));
             default ->
                 CompletableFuture.failedFuture(new MetadataFormatException(
@@ -128,24 +147,34 @@ public final class ControllerRequestCodec {
         };
     }
 
-    private static CompletableFuture<byte[]> quorum(Callable<QuorumState> state) {
+    private static CompletableFuture<QuorumState> call(Callable<QuorumState> state) {
         try {
-            QuorumState quorum = state.call();
-            MetadataWriter out = new MetadataWriter();
-            return CompletableFuture.completedFuture(out.int32(quorum.leaderId())
-                    .int64(quorum.term())
-                    .int64(quorum.committed())
-                    .list(
-                            quorum.members(),
-                            member -> out.int32(member.brokerId())
-                                    .uuid(member.directory())
-                                    .bool(member.votes())
-                                    .int64(member.end())
-                                    .int64(member.silentMs()))
-                    .toBytes());
+            return CompletableFuture.completedFuture(state.call());
         } catch (Exception e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    private static byte[] encode(QuorumState quorum) {
+        MetadataWriter out = new MetadataWriter();
+        return out.int32(quorum.leaderId())
+                .int64(quorum.term())
+                .int64(quorum.committed())
+                .list(
+                        quorum.members(),
+                        member -> out.int32(member.brokerId())
+                                .uuid(member.directory())
+                                .bool(member.votes())
+                                .int64(member.end())
+                                .int64(member.silentMs()))
+                .toBytes();
+    }
+
+    private static byte[] encode(OptionalLong agreedMs) {
+        return new MetadataWriter()
+                .bool(agreedMs.isPresent())
+                .int64(agreedMs.orElse(0))
+                .toBytes();
     }
 
     private static Heartbeat heartbeat(MetadataReader in) {

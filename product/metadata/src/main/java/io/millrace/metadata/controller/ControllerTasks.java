@@ -8,6 +8,7 @@ import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.clock.ClockReports;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.load.LoadReport;
@@ -45,6 +46,7 @@ public final class ControllerTasks {
 
     private final BrokerLiveness liveness;
     private final LoadReports loads = new LoadReports();
+    private final ClockReports clocks = new ClockReports();
     private final MoveScheduler scheduler;
     private final Set<ChangeBrokerState> pendingFencing = new HashSet<>();
     private boolean active;
@@ -167,6 +169,16 @@ public final class ControllerTasks {
         lock.lock();
         try {
             return active ? loads.add(report, log.image(), nanoTime.getAsLong()) : Errors.NOT_CONTROLLER;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Takes in the clock of a broker, and returns the time that a majority of the voters agrees on, if there is one. */
+    public OptionalLong reportClock(int brokerId, long timeMs, List<Integer> voters) {
+        lock.lock();
+        try {
+            return clocks.add(brokerId, timeMs, voters, nanoTime.getAsLong());
         } finally {
             lock.unlock();
         }

@@ -18,6 +18,15 @@ public record QuorumState(int leaderId, long term, long committed, List<Member> 
         members = List.copyOf(members);
     }
 
+    /** Their broker ids. */
+    public List<Integer> voters() {
+        return members.stream()
+                .filter(Member::votes)
+                .map(Member::brokerId)
+                .distinct()
+                .toList();
+    }
+
     /**
      * Returns the voters that answer the leader, but whose own requests do not arrive, if they are a majority. The leader is then the one
      * that cannot be reached. Otherwise returns none.

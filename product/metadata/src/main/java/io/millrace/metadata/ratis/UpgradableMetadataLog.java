@@ -6,6 +6,7 @@ import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MinInSyncDefault;
+import io.millrace.metadata.clock.ClusterClock;
 import io.millrace.metadata.local.ClusterFile;
 import io.millrace.metadata.local.DurableFiles;
 import io.millrace.metadata.local.LocalMetadataLog;
@@ -36,6 +37,7 @@ public final class UpgradableMetadataLog implements MetadataLog {
     private static final Logger LOG = LoggerFactory.getLogger(UpgradableMetadataLog.class);
     private static final int MAX_HELD_COMMANDS = 10_000;
 
+    private final ClusterClock clock = new ClusterClock(System::currentTimeMillis, System::nanoTime);
     private final ImagePublisher publisher;
     private final CompletableFuture<Throwable> failure = new CompletableFuture<>();
     /** Held during an upgrade and while closing. */
@@ -174,6 +176,11 @@ public final class UpgradableMetadataLog implements MetadataLog {
         if (after.version() != publisher.image().version()) {
             publisher.publish(after, delta);
         }
+    }
+
+    @Override
+    public ClusterClock clock() {
+        return clock;
     }
 
     @Override

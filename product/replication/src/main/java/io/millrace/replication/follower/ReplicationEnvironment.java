@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
  *
  * @param scheduler runs delayed tasks, which are short and never block
  * @param nanoTime as {@link System#nanoTime()}
- * @param nowMs as {@link System#currentTimeMillis()}
+ * @param nowMs the time of day
  * @param metadata receives the changes of in-sync sets
  */
 public record ReplicationEnvironment(
@@ -23,7 +23,7 @@ public record ReplicationEnvironment(
         MetadataLog metadata) {
     public ReplicationEnvironment(
             LeaderEndpoints leaders, ScheduledExecutorService scheduler, LongSupplier nanoTime, MetadataLog metadata) {
-        this(leaders, scheduler, nanoTime, System::currentTimeMillis, metadata);
+        this(leaders, scheduler, nanoTime, metadata.clock()::millis, metadata);
     }
 
     /** Runs a task after a delay. Returns false if the broker is shutting down, and the task will not run. */

@@ -102,7 +102,7 @@ public record DeleteTopicsHandler(MetadataLog metadata, boolean enabled, Deleted
         }
         return CommandResults.submit(
                         metadata,
-                        retention.deletion(image, existing, options.context().nowMs()),
+                        retention.deletion(image, existing, metadata.clock().millis()),
                         options.timeoutMs())
                 .thenApply(error -> result(existing.name(), existing.id(), error));
     }

@@ -1,0 +1,98 @@
+package io.millrace.broker.cluster;
+
+import io.millrace.metadata.clock.ClusterClock;
+import io.millrace.metadata.codec.ControllerRequestCodec;
+import io.millrace.system.Amounts;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the clock of this machine to the controller, and gives the time that the voters agree on to the {@link ClusterClock}. A
+ * timer calls {@link #tick}. The other methods are safe for any thread.
+ */
+final class ClockExchange {
+    private static final Logger LOG = LoggerFactory.getLogger(ClockExchange.class);
+    private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+    /** A response that took longer may have waited anywhere, so its time is not known well enough. */
+    private static final long ROUND_TRIP_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
+
+    private final int brokerId;
+    private final ClusterClock clock;
+    private final Function<byte[], CompletableFuture<byte[]>> controller;
+    private final CompletableFuture<Boolean> firstAnswer = new CompletableFuture<>();
+
+    private volatile boolean started;
+    private volatile boolean inFlight;
+    private long sentNanos;
+    private Optional<String> lastController = Optional.empty();
+    private boolean wasWrong;
+
+    /** @param controller sends a request to the active controller */
+    ClockExchange(int brokerId, ClusterClock clock, Function<byte[], CompletableFuture<byte[]>> controller) {
+        this.brokerId = brokerId;
+        this.clock = clock;
+        this.controller = controller;
+    }
+
+    /**
+     * Starts the reports. They follow each other at once until the result is completed, by the first agreed time or by the caller. It
+     * is false if the controller does not answer, as one of an older version.
+     */
+    CompletableFuture<Boolean> start() {
+        started = true;
+        return firstAnswer;
+    }
+
+    /** @param activeController as far as this broker knows; a new one gets a report at once */
+    void tick(long nowNanos, Optional<String> activeController) {
+        long errorMs = clock.errorMs();
+        boolean changed = wasWrong != (errorMs != 0);
+        if (changed) {
+            wasWrong = errorMs != 0;
+            logChange(errorMs);
+        }
+        boolean isDue = changed
+                || !firstAnswer.isDone()
+                || !activeController.equals(lastController)
+                || nowNanos - sentNanos >= INTERVAL_NANOS;
+        if (started && isDue && !inFlight && activeController.isPresent()) {
+            lastController = activeController;
+            sentNanos = nowNanos;
+            inFlight = true;
+            var _ = controller
+                    .apply(ControllerRequestCodec.clock(brokerId, clock.machineMs()))
+                    .thenApply(ControllerRequestCodec::clockResponse)
+                    .whenComplete((agreedMs, failure) -> answered(nowNanos, agreedMs, failure));
+        }
+    }
+
+    private void answered(long askedNanos, @Nullable OptionalLong agreedMs, @Nullable Throwable failure) {
+        if (agreedMs == null) {
+            LOG.debug("The controller has not answered the report of this clock", failure);
+            firstAnswer.complete(false);
+        } else if (agreedMs.isPresent() && System.nanoTime() - askedNanos <= ROUND_TRIP_NANOS_MAX) {
+            clock.agreed(agreedMs.getAsLong());
+            firstAnswer.complete(true);
+        }
+        inFlight = false;
+    }
+
+    private static void logChange(long errorMs) {
+        if (errorMs == 0) {
+            LOG.info("The clock of this machine agrees with those of the other brokers again");
+        } else {
+            LOG.warn(
+                    "The clock of this machine is {} {} the time that most voters agree on. Retention and other expiries use their"
+                            + " time. Synchronize the clock with NTP",
+                    Amounts.duration(Math.abs(errorMs)),
+                    errorMs > 0 ? "ahead of" : "behind");
+        }
+    }
+}

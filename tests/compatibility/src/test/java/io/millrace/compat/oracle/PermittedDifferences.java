@@ -251,7 +251,7 @@ final class PermittedDifferences {
      * the general text of the error code; the message for invalid records, of which Millrace names the first; no log
      * start offset for a rejected batch; no append time for a duplicate in a topic with create times, for which Apache
      * Kafka returns the latest create time of the batch; a shorter heartbeat interval, for members that wait for
-     * something.
+     * something; an error at which a member whose group is gone joins again.
      */
     private static boolean isPermitted(String field, JsonNode expected, JsonNode actual) {
         if (expected.path("name").asText().equals("min.insync.replicas") && CONFIG_SOURCE_FIELDS.contains(field)) {
@@ -261,6 +261,10 @@ final class PermittedDifferences {
         return switch (field) {
             case "errorMessage" ->
                 expected.path(field).isNull() || isUninformative(expected) || actual.has("recordErrors");
+            case "errorCode" ->
+                expected.has("heartbeatIntervalMs")
+                        && expected.path(field).asInt() == Errors.GROUP_ID_NOT_FOUND.code()
+                        && actual.path(field).asInt() == Errors.UNKNOWN_MEMBER_ID.code();
             case "logAppendTimeMs" -> isUnset;
             case "heartbeatIntervalMs" ->
                 actual.path(field).asInt() < expected.path(field).asInt();

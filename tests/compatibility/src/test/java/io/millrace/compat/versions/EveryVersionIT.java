@@ -78,6 +78,9 @@ final class EveryVersionIT {
             case SASL_HANDSHAKE -> kafka.replace(Errors.ILLEGAL_SASL_STATE, Errors.NONE);
             // The recorded cluster has a static quorum.
             case ADD_RAFT_VOTER, REMOVE_RAFT_VOTER -> kafka.replace(Errors.UNSUPPORTED_VERSION, Errors.VOTER_NOT_FOUND);
+            // A member whose group is gone joins again.
+            case CONSUMER_GROUP_HEARTBEAT, SHARE_GROUP_HEARTBEAT, STREAMS_GROUP_HEARTBEAT ->
+                kafka.replace(Errors.GROUP_ID_NOT_FOUND, Errors.UNKNOWN_MEMBER_ID);
             // The sender has to repeat a marker whose partition has moved.
             case WRITE_TXN_MARKERS ->
                 attempt.situation() == Situation.AT_OTHER_BROKER

@@ -10,4 +10,12 @@ public record RequestRejection(Errors error, String message) {
                 .setErrorCode(error.code())
                 .setErrorMessage(message);
     }
+
+    /**
+     * The same message for a member whose group is gone, as in a copy of its cluster. It joins again after this error, and ends for good
+     * after Kafka's GROUP_ID_NOT_FOUND.
+     */
+    public RequestRejection withRejoin() {
+        return new RequestRejection(Errors.UNKNOWN_MEMBER_ID, message);
+    }
 }

@@ -67,11 +67,14 @@ public record ConsumerGroupHandler(GroupStore store, GroupContextSource contextS
         if (group instanceof ConsumerGroup consumerGroup) {
             update = newUpdate(consumerGroup.state(), now);
         } else {
-            boolean isUpgrade = request.memberEpoch() == JOIN && (group == null || group instanceof ClassicGroup);
-            RequestRejection rejection = isUpgrade
+            boolean canJoin = group == null || group instanceof ClassicGroup;
+            RequestRejection rejection = canJoin && request.memberEpoch() == JOIN
                     ? ProtocolMigration.validateUpgrade(
                             group, contextSource.current().config())
                     : notFound(request.groupId(), group, request.memberEpoch() > JOIN ? "Consumer group" : "Group");
+            if (rejection != null && canJoin && request.memberEpoch() > JOIN) {
+                rejection = rejection.withRejoin();
+            }
             if (rejection != null) {
                 return GroupResults.reply(command.replyHandle(), rejection.toHeartbeatResponse());
             }

@@ -52,7 +52,10 @@ public final class ShareGroupHandler implements GroupTypeHandler {
         Group group = store.group(groupId);
         if (!(group instanceof ShareGroup)
                 && (group != null || command.request().memberEpoch() != JOIN)) {
-            return GroupResults.reply(command.replyHandle(), ShareGroupHeartbeat.error(notFound(groupId, group)));
+            RequestRejection rejection = notFound(groupId, group);
+            boolean rejoins = group == null && command.request().memberEpoch() > JOIN;
+            return GroupResults.reply(
+                    command.replyHandle(), ShareGroupHeartbeat.error(rejoins ? rejection.withRejoin() : rejection));
         }
         ShareGroupState state =
                 group instanceof ShareGroup shareGroup ? shareGroup.state() : ShareGroupState.create(groupId);

@@ -44,7 +44,10 @@ public record StreamsGroupHandler(GroupStore store, GroupContextSource contextSo
         boolean isReplaceable = group == null || (group instanceof ClassicGroup && group.isEmpty());
         if (!(group instanceof StreamsGroup)
                 && !(isReplaceable && command.request().memberEpoch() == JOIN)) {
-            return GroupResults.reply(command.replyHandle(), StreamsHeartbeat.rejected(notFound(groupId, group)));
+            RequestRejection rejection = notFound(groupId, group);
+            boolean rejoins = isReplaceable && command.request().memberEpoch() > JOIN;
+            return GroupResults.reply(
+                    command.replyHandle(), StreamsHeartbeat.rejected(rejoins ? rejection.withRejoin() : rejection));
         }
         StreamsGroupState state =
                 group instanceof StreamsGroup streamsGroup ? streamsGroup.state() : StreamsGroupState.create(groupId);

@@ -68,6 +68,7 @@ final class Discovery {
                                 .map(DiscoverySelectors::selectClass)
                                 .toList())
                         .filters(collector)
+                        .configurationParameter(Worker.PARALLEL_EXECUTION, "false")
                         .build());
         return methods.entrySet().stream()
                 .map(each -> new TestClass(module, each.getKey(), each.getValue()))

@@ -36,6 +36,9 @@ import org.junit.platform.launcher.core.LauncherFactory;
 final class Worker {
     static final String FINISHED = "check: finished ";
 
+    /** The queue decides what runs side by side, so this parameter of JUnit is always off. */
+    static final String PARALLEL_EXECUTION = "junit.jupiter.execution.parallel.enabled";
+
     private Worker() {}
 
     static void main() {
@@ -83,7 +86,7 @@ final class Worker {
                 LauncherDiscoveryRequestBuilder.request()
                         .selectors(DiscoverySelectors.selectClass(className))
                         .filters(chosen)
-                        .configurationParameter("junit.jupiter.execution.parallel.enabled", "false")
+                        .configurationParameter(PARALLEL_EXECUTION, "false")
                         .build(),
                 results);
         return results.passed + results.skipped.size() + results.failures.size() == 0

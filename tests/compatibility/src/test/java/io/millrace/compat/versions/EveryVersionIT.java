@@ -32,7 +32,9 @@ final class EveryVersionIT {
     private final Map<Attempt, Result> found = new LinkedHashMap<>();
     private final Map<Attempt, Outcome> expected = new LinkedHashMap<>();
 
+    /** The limit allows for a running Apache Kafka. */
     @BeforeAll
+    @Timeout(value = 30, unit = TimeUnit.MINUTES)
     void sendAllRequests() throws Exception {
         expected.putAll(ApacheKafkaOutcomes.load());
         millrace.startMillrace();

@@ -75,7 +75,7 @@ class RunnerTest {
     static class BrokenSetup extends Passing {
         @BeforeAll
         static void start() {
-            throw new IllegalStateException("no broker");
+            assertThat(false).as("no broker").isTrue();
         }
     }
 

@@ -116,13 +116,19 @@ final class AclsAgainstKafkaIT {
         var usersByDifference = new LinkedHashMap<String, List<String>>();
         found.forEach((request, byUser) -> byUser.forEach((user, answer) -> {
             String ofKafka = expected.path(request).path(user).asText("(not recorded)");
-            if (!answer.equals(ofKafka) && !isExplained(request, user)) {
+            if (!answer.equals(withRejoin(request, ofKafka)) && !isExplained(request, user)) {
                 usersByDifference
                         .computeIfAbsent(request + ": " + ofKafka + " -> " + answer, _ -> new ArrayList<>())
                         .add(user);
             }
         }));
         assertThat(usersByDifference).as("Apache Kafka -> Millrace, by users").isEmpty();
+    }
+
+    /** A member whose group is gone gets UNKNOWN_MEMBER_ID instead of GROUP_ID_NOT_FOUND, so that it joins again. */
+    private static String withRejoin(String request, String ofKafka) {
+        boolean isMember = request.matches("(SHARE|STREAMS)_GROUP_HEARTBEAT .*");
+        return isMember && ofKafka.equals("{\"errorCode\":69}") ? "{\"errorCode\":25}" : ofKafka;
     }
 
     /** Brokers of Millrace prove that they know the cluster key. The permission CLUSTER_ACTION does not make a client a broker. */

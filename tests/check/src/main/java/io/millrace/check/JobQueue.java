@@ -64,7 +64,7 @@ final class JobQueue {
     }
 
     private boolean canStart(Job job) {
-        return unfinished().noneMatch(other -> waitsFor(job, other))
+        return (job.after().isEmpty() || unfinished().noneMatch(other -> waitsFor(job, other)))
                 && running.stream().noneMatch(other -> conflict(job, other))
                 && !(waitsForJvm(job)
                         && running.stream()

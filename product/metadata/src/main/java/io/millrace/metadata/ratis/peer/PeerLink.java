@@ -190,13 +190,13 @@ final class PeerLink {
     }
 
     private PeerRequests open(String target) throws IOException {
-        if (!settings.filter().passes(settings.self(), peer)) {
-            throw new IOException("frames to it are filtered"); // also the handshake, which may reject this peer
-        }
         Socket socket = settings.clientSockets().get();
         try {
             int timeoutMs = Math.toIntExact(settings.connectTimeout().toMillis());
             connect(socket, resolve(target), timeoutMs);
+            if (!settings.filter().passes(settings.self(), peer)) {
+                throw new IOException("frames to it are filtered"); // also the handshake, which may reject this peer
+            }
             socket.setSoTimeout(timeoutMs);
             FrameConnection frames = new FrameConnection(socket);
             shakeHands(frames);

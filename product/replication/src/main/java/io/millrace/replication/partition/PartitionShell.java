@@ -43,7 +43,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
@@ -65,7 +64,6 @@ final class PartitionShell implements LogListener {
     private final Partition partition;
     private final TopicIdPartition id;
     private final LogStore logs;
-    private final Consumer<PartitionAppend> onWritten = append -> handle(new AppendWritten(append));
 
     private final ReentrantLock lock = new ReentrantLock();
     private final PartitionStateMachine machine;
@@ -192,7 +190,7 @@ final class PartitionShell implements LogListener {
     private void execute(Deferred effect) {
         switch (effect) {
             case Write(PartitionAppend append, int leaderEpoch) -> {
-                append.started(onWritten, leaderEpoch);
+                append.started(written -> handle(new AppendWritten(written)), leaderEpoch);
                 openLog().append(append);
             }
             case Acknowledge(PartitionAppend append) -> append.acknowledge();

@@ -50,6 +50,9 @@ sealed interface PartitionEffect {
 
     record FailDeletion(DelayedDeletion request, Errors error) implements Deferred {}
 
+    /** A comparison or a pause of appends has ended. Whoever waits for that may go on. */
+    record EndWaits() implements Deferred {}
+
     // ---- the log
 
     /** Opens the log, unless that has begun. */

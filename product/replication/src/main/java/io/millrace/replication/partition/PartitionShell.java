@@ -12,6 +12,7 @@ import io.millrace.replication.partition.PartitionEffect.Commit;
 import io.millrace.replication.partition.PartitionEffect.CompleteDeletion;
 import io.millrace.replication.partition.PartitionEffect.ConfirmQueueWritten;
 import io.millrace.replication.partition.PartitionEffect.Deferred;
+import io.millrace.replication.partition.PartitionEffect.EndWaits;
 import io.millrace.replication.partition.PartitionEffect.Fail;
 import io.millrace.replication.partition.PartitionEffect.FailDeletion;
 import io.millrace.replication.partition.PartitionEffect.Fence;
@@ -71,7 +72,6 @@ final class PartitionShell implements LogListener {
     private final List<Waiter> waiters = new ArrayList<>();
     private @Nullable CompletableFuture<PartitionLog> opening;
 
-    private volatile boolean hasWaiters;
     private volatile PartitionStatus status;
     private volatile LogPosition highWatermark = HighWatermark.START;
 
@@ -120,9 +120,6 @@ final class PartitionShell implements LogListener {
             } else if (effect instanceof Deferred deferred) {
                 failure = executeOrCollect(deferred, failure);
             }
-        }
-        if (hasWaiters) {
-            completeWaiters();
         }
         if (failure != null) {
             throw failure;
@@ -203,6 +200,7 @@ final class PartitionShell implements LogListener {
             case Fail(PartitionAppend append, Errors error) -> append.fail(error);
             case CompleteDeletion(DelayedDeletion request, long lowWatermark) -> request.complete(lowWatermark);
             case FailDeletion(DelayedDeletion request, Errors error) -> request.fail(error);
+            case EndWaits _ -> completeWaiters();
             case OpenLog _ -> {
                 var _ = anyLog(); // its result arrives as an event
             }
@@ -225,7 +223,7 @@ final class PartitionShell implements LogListener {
         }
     }
 
-    /** Completes when the status meets a condition. */
+    /** Completes when the status meets a condition, which is checked now and at each {@link EndWaits}. */
     CompletableFuture<Void> when(Predicate<PartitionStatus> condition) {
         lock.lock();
         try {
@@ -234,7 +232,6 @@ final class PartitionShell implements LogListener {
             }
             Waiter waiter = new Waiter(condition, new CompletableFuture<>());
             waiters.add(waiter);
-            hasWaiters = true;
             return waiter.met;
         } finally {
             lock.unlock();
@@ -246,7 +243,6 @@ final class PartitionShell implements LogListener {
         lock.lock();
         try {
             waiters.removeIf(waiter -> waiter.condition.test(status) && ended.add(waiter));
-            hasWaiters = !waiters.isEmpty();
         } finally {
             lock.unlock();
         }

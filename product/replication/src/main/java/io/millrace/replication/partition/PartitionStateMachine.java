@@ -15,6 +15,7 @@ import io.millrace.replication.partition.PartitionEffect.CatchUpWithRemote;
 import io.millrace.replication.partition.PartitionEffect.Commit;
 import io.millrace.replication.partition.PartitionEffect.CompleteDeletion;
 import io.millrace.replication.partition.PartitionEffect.ConfirmQueueWritten;
+import io.millrace.replication.partition.PartitionEffect.EndWaits;
 import io.millrace.replication.partition.PartitionEffect.Fail;
 import io.millrace.replication.partition.PartitionEffect.FailDeletion;
 import io.millrace.replication.partition.PartitionEffect.Fence;
@@ -280,6 +281,9 @@ final class PartitionStateMachine {
             Errors error = next instanceof Stopped(Errors stopped) ? stopped : Errors.NOT_LEADER_OR_FOLLOWER;
             leader.deletions().forEach(request -> effects.add(new FailDeletion(request, error)));
         }
+        if (role instanceof Comparing && !(next instanceof Comparing)) {
+            effects.add(new EndWaits());
+        }
         role = next;
         status = newStatus();
     }
@@ -389,6 +393,7 @@ final class PartitionStateMachine {
         appends.resume();
         status = newStatus();
         releaseQueued();
+        effects.add(new EndWaits());
     }
 
     private void queueWritten() {

@@ -15,6 +15,7 @@ import io.millrace.replication.partition.PartitionEffect.CatchUpWithRemote;
 import io.millrace.replication.partition.PartitionEffect.Commit;
 import io.millrace.replication.partition.PartitionEffect.CompleteDeletion;
 import io.millrace.replication.partition.PartitionEffect.ConfirmQueueWritten;
+import io.millrace.replication.partition.PartitionEffect.EndWaits;
 import io.millrace.replication.partition.PartitionEffect.Fail;
 import io.millrace.replication.partition.PartitionEffect.FailDeletion;
 import io.millrace.replication.partition.PartitionEffect.Fence;
@@ -397,10 +398,10 @@ final class Transcript {
         }
     }
 
-    /** Empty for the effects that come with every write or every image, and would hide the others. */
+    /** Empty for the effects that come with every write, image or change of role, and would hide the others. */
     private static String describe(PartitionEffect effect) {
         return switch (effect) {
-            case AnnounceLogEnd _, AnnounceChange _, Fence _ -> "";
+            case AnnounceLogEnd _, AnnounceChange _, Fence _, EndWaits _ -> "";
             case Commit(LogPosition highWatermark) -> "high watermark " + highWatermark.offset();
             case WarnOfLostRecords(long end, long committed) -> "warn: truncated to " + end + ", below " + committed;
             case Refuse(Errors error) -> "refuse " + error;

@@ -169,7 +169,11 @@ class LargeResponsesTest {
             list(waiting, 2);
             list(reading, 3);
         }
-        await().until(() -> server.connectionCount() == 0);
+        // The first disconnect frees memory, so a waiting request may still reach the handler.
+        await().until(() -> {
+            lists.answerAll();
+            return server.connectionCount() == 0;
+        });
     }
 
     private static void list(TestClient client, int correlationId) throws IOException {

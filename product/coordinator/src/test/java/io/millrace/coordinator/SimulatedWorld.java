@@ -21,6 +21,7 @@ public final class SimulatedWorld {
             new PriorityQueue<>(Comparator.comparingLong(TimedTask::atMs).thenComparingLong(TimedTask::order));
     private final SimulatedLog log = new SimulatedLog(this);
     private long nowMs;
+    private long wallOffsetMs;
     private long order;
 
     private record TimedTask(long atMs, long order, Runnable task) {}
@@ -34,7 +35,12 @@ public final class SimulatedWorld {
     }
 
     public Timestamps now() {
-        return new Timestamps(WALL_START_MS + nowMs, nowMs);
+        return new Timestamps(WALL_START_MS + wallOffsetMs + nowMs, nowMs);
+    }
+
+    /** Moves only the wall clock, as when a broker with another time takes over. */
+    public void shiftWallClock(long ms) {
+        wallOffsetMs += ms;
     }
 
     /** Runs a task after those that are already queued. */

@@ -1,5 +1,7 @@
 package io.millrace.coordinator.group;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.SimulatedWorld;
@@ -194,6 +196,38 @@ class DeletedTopicOffsetsTest {
         notifyCoordinator();
 
         assertThat(fetchAll()).isEqualTo(Map.of("t", 1L, "old", 8L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t, 0", "t, 2000", "renamed, 0", "renamed, 2000"})
+    void keepsLaterCommitOfATransactionIfTheClockWentBack(String restoredName, long deletedMs) {
+        commit(5);
+        world.shiftWallClock(-5_000);
+        var _ = groups.commitInTransaction(CLIENT, new TransactionalProducer(7, (short) 0, null), offset(8));
+        world.settle();
+        Uuid id = topics.keep("t", 0);
+        notifyCoordinator("t");
+        var _ = groups.completeTransaction(
+                0, 7, (short) 0, new TransactionMarker(true, 0), TransactionVerificationState.NONE);
+        world.advance(deletedMs);
+
+        topics.restore(id, restoredName);
+        assertThat(fetchAll()).isEqualTo(Map.of(restoredName, 8L));
+        notifyCoordinator();
+        assertThat(fetchAll()).isEqualTo(Map.of(restoredName, 8L));
+    }
+
+    @Test
+    void keepsCommitAfterTheRestorationIfTheClockWentBack() {
+        commit(5);
+        Uuid id = topics.keep("t", 0);
+        notifyCoordinator("t");
+        topics.restore(id, "t");
+        world.shiftWallClock(-5_000);
+        commit(6);
+        notifyCoordinator();
+
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 6L));
     }
 
     @Test

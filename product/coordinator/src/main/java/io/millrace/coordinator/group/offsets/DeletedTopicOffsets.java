@@ -45,12 +45,18 @@ public final class DeletedTopicOffsets {
         if (deletedNames.isEmpty() && image.clusterId().equals(Uuid.ZERO_UUID)) {
             return List.of(); // this broker knows no topics yet
         }
+        Map<OffsetCommitKey, OffsetCommitValue> copies = new LinkedHashMap<>();
         for (Group group : store.groups()) {
-            store.forEachOffset(
-                    group.groupId(),
-                    (partition, value) -> check(
-                            new OffsetCommitKey(group.groupId(), partition.topic(), partition.partition()), value));
+            store.forEachOffset(group.groupId(), (partition, value) -> {
+                OffsetCommitKey key = new OffsetCommitKey(group.groupId(), partition.topic(), partition.partition());
+                if (KeptTopicName.matches(key.topic())) {
+                    copies.put(key, value);
+                } else {
+                    check(key, value);
+                }
+            });
         }
+        copies.forEach(this::check); // last, because their originals may have changed
         store.pendingOffsets().forEach(this::checkPending);
         List<GroupRecord> records = new ArrayList<>();
         moved.entrySet().stream()
@@ -72,7 +78,7 @@ public final class DeletedTopicOffsets {
         if (name == null) {
             removed.add(key);
         } else if (!name.equals(key.topic())) {
-            move(new OffsetCommitKey(key.group(), name, key.partition()), withTopicId(value, id));
+            move(key, value, new OffsetCommitKey(key.group(), name, key.partition()), id);
             if (store.hasPendingOffset(key.group(), new TopicPartition(key.topic(), key.partition()))) {
                 waitsForTransactions = true;
             } else {
@@ -103,15 +109,29 @@ public final class DeletedTopicOffsets {
     }
 
     /** Never replaces a later commit for the same topic. */
-    private void move(OffsetCommitKey to, OffsetCommitValue value) {
+    private void move(OffsetCommitKey from, OffsetCommitValue original, OffsetCommitKey to, Uuid id) {
+        OffsetCommitValue value = withTopicId(original, id);
         OffsetCommitValue present = moved.containsKey(to)
                 ? moved.get(to)
                 : store.offset(to.group(), new TopicPartition(to.topic(), to.partition()));
         if (present == null
-                || !topicId(image, to.topic(), present).equals(value.topicId())
-                || present.commitTimestampMs() < value.commitTimestampMs()) {
+                || !topicId(image, to.topic(), present).equals(id)
+                || (!present.equals(value) && isLater(from, original, to, present))) {
             moved.put(to, value);
         }
+    }
+
+    /**
+     * Clients commit only under the name of a topic, so the offset under its {@link KeptTopicName} is never the later one. Timestamps come from
+     * the clocks of different brokers. They decide only between the names of a topic that was restored under another one.
+     */
+    private static boolean isLater(
+            OffsetCommitKey from, OffsetCommitValue value, OffsetCommitKey to, OffsetCommitValue present) {
+        if (KeptTopicName.matches(from.topic()) && !KeptTopicName.matches(to.topic())) {
+            return false;
+        }
+        return (!KeptTopicName.matches(from.topic()) && to.topic().equals(KeptTopicName.of(value.topicId())))
+                || present.commitTimestampMs() < value.commitTimestampMs();
     }
 
     /** The current id of the topic for which an offset was committed. Zeros if it is unknown. */

@@ -40,7 +40,7 @@ record VisibleOffsets(GroupStore store, ClusterImage image) {
         }
         List<String> names = new ArrayList<>(List.of(name));
         for (Deletion deletion : image.deleted().deletionsOf(id).reversed()) {
-            names.addAll(List.of(KeptTopicName.of(deletion.topicId()), deletion.name()));
+            names.addAll(List.of(deletion.name(), KeptTopicName.of(deletion.topicId())));
         }
         for (String each : names) {
             OffsetCommitValue found = store.offset(groupId, new TopicPartition(each, partition.partition()));

@@ -106,11 +106,17 @@ final class DamageInjector {
             }
             return;
         }
-        List<Batch> batches = batches(segment).stream()
-                .filter(batch -> batch.lastOffset() < safeEnd)
-                .toList();
-        if (!batches.isEmpty()) {
-            flip(host, segment, batches.get(random.nextInt(batches.size())), damaged);
+        List<Batch> batches = batches(segment);
+        int safe = (int) batches.stream().filter(batch -> batch.lastOffset() < safeEnd).count();
+        if (safe > 0) {
+            // A replica cannot tell which offsets beside a damaged batch compaction has removed.
+            int at = random.nextInt(safe);
+            Batch batch = batches.get(at);
+            long from = at == 0 ? segment.baseOffset() : batches.get(at - 1).lastOffset() + 1;
+            long to = at + 1 < batches.size() ? batches.get(at + 1).baseOffset() : Math.min(end, state.end().offset());
+            if (take(damaged, from, to)) {
+                flip(host, segment, batch);
+            }
         }
     }
 
@@ -136,17 +142,15 @@ final class DamageInjector {
     }
 
     /** Base offset and leader epoch stay: no client could notice a change of them before the broker does. */
-    private void flip(SimulatedHost host, Segment segment, Batch batch, BitSet damaged) throws IOException {
+    private void flip(SimulatedHost host, Segment segment, Batch batch) throws IOException {
         int at = timeline.oneIn(5)
                 ? RecordBatchFormat.LENGTH + random.nextInt(Integer.BYTES)
                 : random.nextInt(RecordBatchFormat.MAGIC, batch.size());
-        if (take(damaged, batch.baseOffset(), batch.lastOffset() + 1)) {
-            cluster.trace()
-                    .add(
-                            "byte %d of the batch at offset %d in %s on broker %d changes",
-                            at, batch.baseOffset(), segment.log().path(), host.id());
-            host.disk().flipBit(segment.log().path(), batch.position() + at, random.nextInt(Byte.SIZE));
-        }
+        cluster.trace()
+                .add(
+                        "byte %d of the batch at offset %d in %s on broker %d changes",
+                        at, batch.baseOffset(), segment.log().path(), host.id());
+        host.disk().flipBit(segment.log().path(), batch.position() + at, random.nextInt(Byte.SIZE));
     }
 
     private boolean take(BitSet damaged, long from, long to) {

@@ -1,5 +1,6 @@
 package io.millrace.simulation.check;
 
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.remote.RemoteLog;
@@ -137,14 +138,23 @@ public final class ReplicaChecker {
         return logs;
     }
 
-    /** Returns the last offset of each key outside of transactions, which compaction does not change. */
+    /** Returns the last offset of each key, without open and aborted transactions. Compaction does not change it. */
     private static Map<ByteBuffer, Long> latestOffsets(List<ByteBuffer> batches) {
         Map<ByteBuffer, Long> offsets = new HashMap<>();
+        Map<Long, Map<ByteBuffer, Long>> open = new HashMap<>();
         for (ByteBuffer batch : batches) {
-            if (!RecordBatchFormat.isTransactional(batch, 0)) {
-                MemoryRecords.readableRecords(batch)
-                        .records()
-                        .forEach(record -> offsets.put(record.key(), record.offset()));
+            Map<ByteBuffer, Long> target = RecordBatchFormat.isTransactional(batch, 0)
+                    ? open.computeIfAbsent(RecordBatchFormat.producerId(batch, 0), _ -> new HashMap<>())
+                    : offsets;
+            for (var record : MemoryRecords.readableRecords(batch).records()) {
+                if (!RecordBatchFormat.isControl(batch, 0)) {
+                    target.put(record.key(), record.offset());
+                    continue;
+                }
+                if (ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT) {
+                    target.forEach((key, offset) -> offsets.merge(key, offset, Math::max));
+                }
+                target.clear();
             }
         }
         return offsets;

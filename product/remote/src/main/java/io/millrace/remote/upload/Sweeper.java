@@ -1,5 +1,6 @@
 package io.millrace.remote.upload;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.log.DamagedObjectException;
@@ -22,9 +23,13 @@ import org.slf4j.LoggerFactory;
 final class Sweeper {
     private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
 
+    /** A store can report an object as missing for a moment, and a skipped search is never repeated. */
+    private static final int MISSES_BEFORE_SKIP = 3;
+
     private final UploadServices services;
     private final String folder;
     private final Attempts attempts = new Attempts();
+    private final AtomicInteger misses = new AtomicInteger();
     private long knownVersion = -1;
     private long knownSinceNanos;
     private long notBeforeNanos;
@@ -47,6 +52,7 @@ final class Sweeper {
         if (sweep.version() != knownVersion) {
             knownVersion = sweep.version();
             knownSinceNanos = nowNanos;
+            misses.set(0);
         }
         long knownMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - knownSinceNanos);
         if (isRunning
@@ -94,7 +100,7 @@ final class Sweeper {
             return sweep.search(store);
         } catch (MissingObjectException | DamagedObjectException e) {
             boolean isReplaced = sweep.newestOwnVersion(image).orElse(0L) > sweep.version();
-            if (!isReplaced || image.remote().restorePoints().kept().isEmpty()) {
+            if (!isReplaced || image.remote().restorePoints().kept().isEmpty() || misses.incrementAndGet() < MISSES_BEFORE_SKIP) {
                 throw e;
             }
             LOG.warn("Skipping a search for unused objects in {}: {}", folder, e.getMessage());

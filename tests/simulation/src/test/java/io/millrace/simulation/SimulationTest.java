@@ -1,5 +1,7 @@
 package io.millrace.simulation;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.OperatingSystemMXBean;
@@ -41,6 +43,14 @@ class SimulationTest {
         assertInvariants(SimulationPlan.FIRST_REDRIVE_SEED + offset, SEEDS / 50);
     }
 
+    /** They have a slow clock beside an undelete, compaction beside damage, and a store that misses an object once. */
+    @ParameterizedTest
+    @ValueSource(longs = {410_145, 410_222, 410_713, 420_794})
+    @Tag("system")
+    void invariantsHoldUnderRareFaults(long seed) {
+        assertThat(Outcome.of(seed).failure()).isEmpty();
+    }
+
     private static void assertInvariants(long first, int count) {
         List<Outcome> outcomes = LongStream.range(first, first + count)
                 .parallel()
@@ -70,13 +80,18 @@ class SimulationTest {
     }
 
     /** Otherwise a failure could not be repeated with a trace. */
+    @ParameterizedTest
+    @ValueSource(longs = {0, 1, 2, 3, 4, SimulationPlan.FIRST_SHARE_GROUP_SEED})
+    @Tag("system")
+    void runsWithTheSameSeedAreEqual(long seed) {
+        assertThat(run(seed, true).fingerprint())
+                .as("seed %d with a trace", seed)
+                .isEqualTo(run(seed, false).fingerprint());
+    }
+
     @Test
-    void runsWithTheSameSeedAreEqual() {
-        for (long seed : new long[] {0, 1, 2, 3, 4, SimulationPlan.FIRST_SHARE_GROUP_SEED}) {
-            assertThat(run(seed, true).fingerprint())
-                    .as("seed %d with a trace", seed)
-                    .isEqualTo(run(seed, false).fingerprint());
-        }
+    void invariantsHoldInThreeRuns() {
+        assertInvariants(1, 3);
     }
 
     private static long cpuSeconds() {

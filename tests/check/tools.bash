@@ -44,6 +44,7 @@ missing_packages() {
   [ -x /usr/sbin/nginx ] || echo nginx-light
   if can_test_packages; then
     command -v ip >/dev/null || echo iproute2
+    command -v nft >/dev/null || echo nftables
     command -v systemd-notify >/dev/null || echo systemd
   fi
 }

@@ -1,5 +1,6 @@
 package io.millrace.network;
 
+import java.util.Arrays;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.security.ClusterKey.End;
@@ -97,6 +98,9 @@ final class BrokerAuthServer extends ChannelInboundHandlerAdapter {
             context.fireChannelRead(received);
         } else {
             received.release();
+            if (Arrays.equals(proof.array(), BrokerTls.callOfMember())) {
+                connection.listener().brokers().calledWithoutProof(connection.clientAddress());
+            }
             close(context, "a broker does not know the cluster key");
         }
     }

@@ -287,6 +287,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!isBroker) {
             serveClient();
         } else if (!mayBeBroker()) {
+            if (first.getLong(start) == PeerConnections.QUORUM_MAGIC) {
+                listener.brokers().calledWithoutProof(clientAddress);
+            }
             CloseReason.AUTHENTICATION.mark(channel);
             AuditLog.handshakeFailed(clientAddress, "it has not proved that it is a broker");
             close("it uses the protocol of brokers, but "

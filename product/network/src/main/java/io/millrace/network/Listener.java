@@ -1,5 +1,6 @@
 package io.millrace.network;
 
+import io.millrace.network.peer.ClientDetours;
 import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.broker.quota.ClientQuotas;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param requestMemory limits the bytes of requests that are being handled
  * @param responseMemory limits the memory of large responses
  * @param service returns null while the broker does not serve clients
+ * @param detours sends clients to other brokers
  * @param quotas limits what each client may use
  * @param brokers receives the connections of other brokers
  * @param blocking runs handler code that may block
@@ -31,6 +33,7 @@ record Listener(
         MemoryBudget requestMemory,
         ResponseMemory responseMemory,
         Supplier<@Nullable RequestService> service,
+        ClientDetours detours,
         ClientQuotas quotas,
         PeerConnections brokers,
         Executor blocking,

@@ -1,5 +1,8 @@
 package io.millrace.network;
 
+import java.time.Duration;
+import io.millrace.broker.cluster.ClientControl;
+import io.millrace.network.peer.ClientDetours;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.audit.AuditedAccess;
@@ -51,7 +54,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The listeners and client connections of a broker, with the event loops that they share. Safe for any thread. */
-public final class NetworkServer implements AutoCloseable {
+public final class NetworkServer implements AutoCloseable, ClientControl {
     private static final Logger LOG = LoggerFactory.getLogger(NetworkServer.class);
     private static final int BACKLOG = 1024;
     private static final long SHUTDOWN_MS_MAX = 500;
@@ -70,6 +73,7 @@ public final class NetworkServer implements AutoCloseable {
     private final AcceptRates rates;
     private final ClientQuotas quotas;
     private final NetworkTraffic traffic = new NetworkTraffic();
+    private final ClientDetours detours = new ClientDetours();
     private final RequestStats stats = new RequestStats();
     private final Authorizer authorizer = new Authorizer(new AuditedAccess());
     private final boolean epoll;
@@ -126,10 +130,7 @@ public final class NetworkServer implements AutoCloseable {
         service = new RequestService(dispatcher);
     }
 
-    /**
-     * Closes the connections of all clients and refuses new ones, or accepts them again. Clients then use other
-     * brokers.
-     */
+    @Override
     public void refuseClients(boolean refuse) {
         if (refusingClients != refuse) {
             refusingClients = refuse;
@@ -137,6 +138,20 @@ public final class NetworkServer implements AutoCloseable {
                 forEachConnection(Connection::closeClient);
             }
         }
+    }
+
+    @Override
+    public void disconnectClients() {
+        forEachConnection(connection -> {
+            if (!connection.peer().equals(Peer.BROKER) && connection.state() instanceof ConnectionState.Client) {
+                connection.closeClient();
+            }
+        });
+    }
+
+    @Override
+    public void sendClientsAway(Duration patience) {
+        detours.setPatience(patience);
     }
 
     private @Nullable RequestService service() {
@@ -161,6 +176,7 @@ public final class NetworkServer implements AutoCloseable {
                 requestMemory,
                 responseMemory,
                 this::service,
+                detours,
                 quotas,
                 brokers,
                 blocking,

@@ -1,5 +1,6 @@
 package io.millrace.network;
 
+import io.millrace.network.peer.ClientDetours;
 import io.millrace.network.ConnectionState.Client;
 import io.millrace.network.ConnectionState.Serving;
 import io.millrace.network.frame.FrameReader;
@@ -206,6 +207,12 @@ final class RequestIntake {
             return false;
         }
         ApiRequest decoded = decode(frame, size, service);
+        if (listener.detours().isActive() && isSentAway(decoded)) {
+            frame.release();
+            released(size);
+            connection.closeClient(); // at once: earlier requests may wait for followers that have left
+            return false;
+        }
         ResponseMemory.Reservation reservation = listener.responseMemory().reservation(decoded, size);
         if (reservation != null) {
             if (responses.hasLarge() || reservation.delaysRequest()) {
@@ -230,6 +237,13 @@ final class RequestIntake {
             }
         }
         return true;
+    }
+
+    private boolean isSentAway(ApiRequest request) {
+        return ClientDetours.asksForLeaders(request.body())
+                && !connection.peer().equals(Peer.BROKER)
+                && listener.detours()
+                        .sendsAway(connection.clientAddress(), request.header().clientId(), System.nanoTime());
     }
 
     /**

@@ -108,7 +108,7 @@ class TlsListenerTest {
 
     @Test
     void handsOverConnectionOfAuthenticatedBroker() throws Exception {
-        try (Socket socket = new TlsPeerSockets(member).get()) {
+        try (Socket socket = new TlsPeerSockets(member, false).get()) {
             socket.connect(address, 20_000);
             new DataOutputStream(socket.getOutputStream()).writeLong(JOIN_MAGIC);
             Socket received = accepted.poll(60, TimeUnit.SECONDS);

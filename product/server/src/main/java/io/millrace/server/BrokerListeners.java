@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.broker.access.Administrators;
 import io.millrace.broker.access.ListenerLogins;
 import io.millrace.broker.access.LockoutGuard;
@@ -169,12 +170,16 @@ final class BrokerListeners implements AutoCloseable {
         return AdvertisedEndpoints.of(config, addresses);
     }
 
-    /** Creates blocking sockets to other brokers. */
-    Supplier<Socket> brokerSockets() {
+    /**
+     * Creates blocking sockets to other brokers.
+     *
+     * @param toMembers whether these are known as members of this broker's cluster
+     */
+    Supplier<Socket> brokerSockets(boolean toMembers) {
         if (brokerKey != null) {
             return new PlainPeerSockets(brokerKey);
         }
-        return tls == null ? Socket::new : tls.brokerSockets();
+        return tls == null ? Socket::new : new TlsPeerSockets(tls.brokers(), toMembers);
     }
 
     /** Authenticates brokers without TLS. Null if the brokers of the cluster use TLS among each other. */

@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.metadata.local.LogDirOwners;
 import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.admin.AdoptOperation;
 import io.millrace.broker.api.ApiHandler;
@@ -126,6 +127,7 @@ final class BrokerStartup {
     private Started start() throws IOException {
         UpgradableMetadataLog.repairIdentityFiles(config.metadataDirectory());
         LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
+        LogDirOwners.check(config.metadataDirectory(), config.directories());
         Network network = openNetwork();
         Metadata metadata = openMetadata(network);
         remote = RemoteStorageSetup.open(config, metadata, opened);
@@ -189,7 +191,7 @@ final class BrokerStartup {
 
     private Network openNetwork() throws IOException {
         BrokerListeners listeners = opened.add(new BrokerListeners(config));
-        PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(), listeners.brokerKey());
+        PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(false), listeners.brokerSockets(true), listeners.brokerKey());
         NetworkConfig settings = NetworkSettings.network(values, !config.hasTlsBetweenBrokers());
         return new Network(listeners, router, opened.add(new NetworkServer(settings, router, blocking)));
     }
@@ -336,7 +338,7 @@ final class BrokerStartup {
         List<Endpoint> endpoints = network.listeners().advertised();
         boolean isRestart = metadata.log().image().brokers().containsKey(metadata.brokerId());
         metadata.node().register(endpoints, storage.logDirs());
-        storage.logDirs().reconcile(metadata.node().isMember());
+        storage.logDirs().reconcile(metadata.node().identity(), metadata.node().isMember());
         AdminUserBootstrap.Commands commands = command -> StartupWait.applyUntilConfirmed(metadata.log(), command);
         var announcement = metadata.config().announceMinInSync(metadata.log().image());
         if (announcement.isPresent()) {
@@ -446,7 +448,7 @@ final class BrokerStartup {
         brokers.local().serve(dispatcher);
         network.server().serve(dispatcher);
         network.listeners().open(network.server());
-        metadata.node().serve(storage.logDirs(), network.server()::refuseClients);
+        metadata.node().serve(storage.logDirs(), network.server());
         return dispatcher;
     }
 

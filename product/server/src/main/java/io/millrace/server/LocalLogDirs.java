@@ -127,13 +127,13 @@ final class LocalLogDirs implements LogDirStatus {
     }
 
     /** Handles missing and returned directories, between the registration of this broker and its first request. */
-    void reconcile(boolean isMember) throws IOException {
+    void reconcile(NodeIdentity identity, boolean isMember) throws IOException {
         if (!isMember && RejoinedFile.exists(config.metadataDirectory())) {
             repeatLostUndeletions();
         }
         replicas.unknownLogs().setAside(metadata.image());
         setAsideStrays();
-        recordDirectories(isMember);
+        recordDirectories(identity, isMember);
     }
 
     /** Recovered metadata can list a topic as deleted that was restored later. Its logs show that, and must not expire. */
@@ -192,11 +192,11 @@ final class LocalLogDirs implements LogDirStatus {
      * replicas were in it. That cannot be determined while another directory has failed. A single broker has no other
      * one to report to.
      */
-    private void recordDirectories(boolean isMember) throws IOException {
+    private void recordDirectories(NodeIdentity identity, boolean isMember) throws IOException {
         boolean reported = !ids.hasRemoved()
                 || !isMember
                 || (failed.isEmpty() && MissingLogDirs.report(metadata, replicas.brokerId(), logs.stored()));
-        ids.save(failed, reported);
+        ids.save(identity, failed, reported);
     }
 
     /** Deletes the logs of topics that do not exist any more. Reads all directories, so it runs in the background. */

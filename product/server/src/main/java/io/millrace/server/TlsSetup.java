@@ -51,11 +51,6 @@ final class TlsSetup {
         return brokers;
     }
 
-    /** Creates blocking sockets to other brokers. */
-    Supplier<Socket> brokerSockets() {
-        return new TlsPeerSockets(brokers);
-    }
-
     /** @throws IOException if the listener's certificate cannot be used */
     TlsListener listener(ListenerConfig listener) throws IOException {
         return new TlsListener(clients(listener), brokers);

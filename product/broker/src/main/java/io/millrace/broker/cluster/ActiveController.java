@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import java.util.HashSet;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.controller.ControllerTasks;
@@ -38,6 +39,8 @@ final class ActiveController {
     private final QuorumVoters voters;
     /** The term in which this broker is the controller; empty if it is not. */
     private OptionalLong term = OptionalLong.empty();
+    private Set<Integer> unreachableObservers = Set.of();
+
     /** Members that have been admitted but have not registered, with the time at which this broker learned of them. */
     private volatile Map<ClusterMember, Long> unregisteredSince = Map.of();
 
@@ -65,6 +68,7 @@ final class ActiveController {
         }
         if (currentTerm.isPresent()) {
             tasks.setRefusedSince(unreachableSince(image));
+            updateUnreachableObservers(image);
         } else {
             membership
                     .leader()
@@ -105,6 +109,24 @@ final class ActiveController {
                     cutOff.stream().map(QuorumState.Member::brokerId).toList(),
                     RatisSettings.brokerId(successor));
         }
+    }
+
+    private void updateUnreachableObservers(ClusterImage image) {
+        Set<Integer> unreachable = new HashSet<>();
+        for (ClusterMember broker : image.members().values()) {
+            if (membership.isUnreachableObserver(RatisSettings.peerId(broker.id(), broker.directory()))) {
+                unreachable.add(broker.id());
+                if (!unreachableObservers.contains(broker.id())) {
+                    LOG.warn(
+                            "Broker {} runs, but connections to it at {} fail. Other brokers take over its partitions."
+                                    + " Check the firewall and its advertised address",
+                            broker.id(),
+                            broker.address());
+                }
+            }
+        }
+        unreachableObservers = unreachable;
+        tasks.setUnreachable(unreachable);
     }
 
     /** Brokers whose addresses refuse connections, with the time since when they do. */

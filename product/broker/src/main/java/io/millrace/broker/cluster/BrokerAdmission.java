@@ -1,5 +1,8 @@
 package io.millrace.broker.cluster;
 
+import java.net.Socket;
+import io.millrace.broker.cluster.join.IdentityProbe;
+import io.millrace.broker.cluster.join.Succession;
 import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.broker.cluster.join.JoinRequest;
 import io.millrace.broker.cluster.join.JoinResponse;
@@ -21,7 +24,7 @@ import io.millrace.metadata.local.NodeIdentity;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
@@ -31,27 +34,31 @@ import org.jspecify.annotations.Nullable;
  */
 final class BrokerAdmission {
     private final ClusterNode node;
+    private final Supplier<Socket> sockets;
     private final MetadataLog metadata;
     private final LogDirStatus logDirs;
-    private final Consumer<Boolean> refuseClients;
+    private final ClientControl clients;
     private final ReentrantLock lock = new ReentrantLock();
     /** Whether this broker itself is an admitted member of the cluster. Guarded by the lock. */
     private boolean selfAdmitted;
 
-    /** @param refuseClients see {@link ClusterNode#serve} */
-    BrokerAdmission(ClusterNode node, LogDirStatus logDirs, Consumer<Boolean> refuseClients) {
+    BrokerAdmission(ClusterNode node, Supplier<Socket> sockets, LogDirStatus logDirs, ClientControl clients) {
         this.node = node;
+        this.sockets = sockets;
         this.metadata = node.metadata();
         this.logDirs = logDirs;
-        this.refuseClients = refuseClients;
+        this.clients = clients;
         this.selfAdmitted = node.isMember();
     }
 
     JoinResponse answer(JoinRequest request) {
         Uuid cluster = node.identity().clusterId();
         if (!request.cluster().equals(Uuid.ZERO_UUID) && !request.cluster().equals(cluster)) {
-            return new Refused("it belongs to cluster " + request.cluster() + ", and this is cluster " + cluster
-                    + ". Start it with an empty data directory to join");
+            // A member that reports its address would stop, although this broker is the one with the wrong directory.
+            return request.joins()
+                    ? new Refused("it belongs to cluster " + request.cluster() + ", and this is cluster " + cluster
+                            + ". Start it with an empty data directory to join")
+                    : new Retry("it belongs to another cluster, " + cluster);
         }
         try {
             return request.joins() ? admitNew(request.broker()) : confirmMember(request.broker());
@@ -68,26 +75,16 @@ final class BrokerAdmission {
                     + "). Check --listen or advertised.listeners of this broker");
         }
         becomeMember();
-        removePredecessor(broker);
-        return admit(broker);
-    }
-
-    /** Removes the member that a broker was before it lost its metadata. Partitions keep the broker as a replica. */
-    private void removePredecessor(AdmitBroker broker) throws IOException {
-        if (broker.id() == AdmitBroker.ANY_ID) {
-            return;
-        }
-        ClusterImage image = StartupWait.await(metadata.latest());
-        @Nullable ClusterMember member = image.members().get(broker.id());
-        if (member != null
-                && NodeIdentity.isSuccessor(broker.directory(), member.directory())
-                && broker.featureLevels().contains(image.featureLevel())) {
-            @Nullable BrokerRegistration last = image.brokers().get(broker.id());
-            if (last != null && !last.fenced()) {
-                throw new IOException("the last run of broker " + broker.id() + " is not fenced yet");
+        Optional<IdentityProbe> atAddress = IdentityProbe.ask(sockets, broker.address());
+        return switch (Succession.of(StartupWait.await(metadata.latest()), broker, atAddress)) {
+            case Succession.None _ -> admit(broker);
+            case Succession.Rejected(JoinResponse response) -> response;
+            case Succession.Replaces(int id) -> {
+                StartupWait.apply(metadata, new UnregisterBroker(id));
+                yield admit(new AdmitBroker(
+                        id, broker.directory(), broker.address(), broker.rack(), broker.featureLevels()));
             }
-            StartupWait.apply(metadata, new UnregisterBroker(broker.id()));
-        }
+        };
     }
 
     private JoinResponse confirmMember(AdmitBroker broker) throws IOException {
@@ -97,9 +94,31 @@ final class BrokerAdmission {
         }
         // The latest image: this broker may not have applied the admission of a new member yet.
         ClusterImage image = StartupWait.await(metadata.latest());
-        boolean isMember = image.members().values().stream()
-                .anyMatch(member -> member.directory().equals(broker.directory()));
-        return isMember ? admit(broker) : new Removed(image.version());
+        Optional<ClusterMember> member = image.members().values().stream()
+                .filter(each -> each.directory().equals(broker.directory()))
+                .findFirst();
+        if (member.isEmpty()) {
+            return new Removed(image.version());
+        }
+        @Nullable BrokerRegistration last = image.brokers().get(member.get().id());
+        if (last != null && !last.fenced() && !member.get().address().equals(broker.address())) {
+            return confirmMove(member.get(), broker);
+        }
+        return admit(broker);
+    }
+
+    /** A member that is not fenced has crashed a moment ago, or has another name for its host, or still runs. */
+    private JoinResponse confirmMove(ClusterMember member, AdmitBroker broker) throws IOException {
+        Optional<IdentityProbe> atLastAddress = IdentityProbe.ask(sockets, member.address())
+                .filter(answer -> answer.directory().equals(member.directory()));
+        Optional<IdentityProbe> atNewAddress =
+                atLastAddress.isEmpty() ? Optional.empty() : IdentityProbe.ask(sockets, broker.address());
+        if (atNewAddress.isEmpty()) {
+            return new Retry("broker " + member.id() + " is not fenced yet at its last address, " + member.address());
+        }
+        return atNewAddress.equals(atLastAddress)
+                ? admit(broker)
+                : new Refused(Succession.describeCopy(member.id(), member.address()));
     }
 
     private JoinResponse admit(AdmitBroker broker) throws IOException {
@@ -132,7 +151,7 @@ final class BrokerAdmission {
             String address = ClusterNode.address(self.endpoints().getFirst());
             // Heartbeats start first. The controller would fence this broker without them, whatever happens to the next
             // step.
-            node.becomeMember(address, logDirs, refuseClients);
+            node.becomeMember(address, logDirs, clients);
             StartupWait.apply(
                     metadata, node.settings().admission(identity.brokerId(), identity.directoryId(), address));
             selfAdmitted = true;

@@ -111,6 +111,11 @@ final class BrokerHeartbeats {
         return shutdownAllowed.copy();
     }
 
+    /** The time since the last successful response of the controller. Zero until this broker has been unfenced. */
+    long silentNanos(long nowNanos) {
+        return unfenced.isDone() ? nowNanos - lastResponseNanos : 0;
+    }
+
     /** Time of the last successful response of the controller. */
     long lastResponseNanos() {
         return lastResponseNanos;

@@ -1,5 +1,8 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.cluster.join.Succession;
+import io.millrace.broker.cluster.join.FormerCluster;
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.broker.cluster.join.BrokerRemovedException;
 import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.broker.cluster.join.JoinRequest;
@@ -56,13 +59,15 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         List<String> others =
                 settings.join().stream().filter(other -> !isSelf(other)).toList();
         boolean isListed = others.size() < settings.join().size();
-        if (isListed && identity.isMember()) {
+        boolean hasFormerCluster = new FormerCluster(metaDirectory).isRecorded();
+        if (isListed && identity.isMember() && !hasFormerCluster) {
             return Optional.empty();
         }
         UpgradableMetadataLog.requireNoTopicsOrConfigs(metaDirectory);
+        router.claim(identity.directoryId());
         router.onJoinRequest(request -> new WithoutCluster());
         JoinClient client = new JoinClient(router.clientSockets(), others, request(identity), 0);
-        boolean mayFoundCluster = isSelf(settings.join().getFirst()) && !wasAdmitted(identity);
+        boolean mayFoundCluster = isSelf(settings.join().getFirst()) && !wasAdmitted(identity) && !hasFormerCluster;
         Optional<Admitted> admitted =
                 mayFoundCluster ? client.awaitAdmissionOrNoCluster() : Optional.of(client.awaitAdmission());
         if (admitted.isEmpty()) {
@@ -124,10 +129,20 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         router.refuseQuorum();
         router.onJoinRequest(_ -> new Retry("its metadata is damaged"));
         Uuid next = identity.nextDirectoryId();
+        router.claim(next);
         JoinRequest request =
                 new JoinRequest(identity.clusterId(), true, settings.admission(identity.brokerId(), next, address));
         new JoinClient(router.clientSockets(), others, request, 0).awaitAdmission();
         UpgradableMetadataLog.markRemoved(settings.metaDirectory(), next);
+    }
+
+    /** Checks that this broker does not run at an address in another process, with the original of this data directory. */
+    private void requireOnlyOwner(NodeIdentity identity, String at) throws IOException {
+        if (router.otherProcessAt(at)
+                .filter(other -> other.directory().equals(identity.directoryId()))
+                .isPresent()) {
+            throw new IOException("This broker does not start: " + Succession.describeCopy(identity.brokerId(), at));
+        }
     }
 
     /** Whether a cluster has admitted this broker before, even if it has been removed since. */
@@ -150,6 +165,7 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
      * Returns when this broker's metadata is up to date, which needs a majority of the voters.
      *
      * @throws BrokerRemovedException if the cluster has removed this broker
+     * @throws IOException if it already runs in another process
      */
     void catchUp(NodeIdentity identity, RatisMetadataLog quorum) throws IOException {
         List<String> addresses = otherAddresses(quorum);
@@ -165,6 +181,7 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         router.onJoinRequest(request -> answerWhileStarting(request, identity, quorum));
         try {
             if (!isCaughtUp(quorum)) {
+                requireOnlyOwner(identity, address);
                 logWait(quorum.membership().members());
                 CompletableFuture<Void> reported =
                         addresses.isEmpty() ? new CompletableFuture<>() : reportAddress(others);
@@ -176,6 +193,11 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
             }
         } catch (IOException e) {
             throw !(e instanceof BrokerRemovedException) && others.isRemoved() ? new BrokerRemovedException() : e;
+        }
+        @Nullable ClusterMember member = quorum.image().members().get(identity.brokerId());
+        @Nullable BrokerRegistration last = quorum.image().brokers().get(identity.brokerId());
+        if (member != null && last != null && !last.fenced()) {
+            requireOnlyOwner(identity, member.address());
         }
     }
 

@@ -1,5 +1,10 @@
 package io.millrace.broker.cluster;
 
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.BrokerRemovedException;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
@@ -26,7 +31,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
@@ -39,6 +43,9 @@ import org.slf4j.LoggerFactory;
 public final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
 
+    /** Anybody can make such a call, so it stops only a broker that has just started with an empty directory. */
+    private static final Duration UNPROVEN_CALLS_TRUSTED = Duration.ofMinutes(10);
+
     private final NodeSettings settings;
     private final PeerConnectionRouter router;
     private final NodeIdentity identity;
@@ -46,6 +53,8 @@ public final class ClusterNode implements AutoCloseable {
     private final MetadataWitness witness;
     private final Uuid incarnation = Uuid.randomUuid();
     private final CompletableFuture<String> mustStop = new CompletableFuture<>();
+    private final AtomicBoolean calledByOtherCluster = new AtomicBoolean();
+    private final AtomicBoolean warnedOfCall = new AtomicBoolean();
     private volatile ClusterMode mode;
     private volatile boolean shutDown;
 
@@ -76,11 +85,15 @@ public final class ClusterNode implements AutoCloseable {
             metadata.close();
             throw e;
         }
+        boolean isNew = metadata.image().version() == 0;
+        router.claim(identity.directoryId());
         metadata.subscribe(witness);
         agreeOnKey(router, metadata);
         ClusterNode node =
                 new ClusterNode(settings, router, identity, metadata, witness, new StandaloneMode(identity, metadata));
         router.expectNoQuorum(node::answerQuorumMember);
+        long trustedUntilNanos = System.nanoTime() + (isNew ? UNPROVEN_CALLS_TRUSTED.toNanos() : 0);
+        router.onCallWithoutProof(caller -> node.calledWithoutProof(caller, trustedUntilNanos));
         return node;
     }
 
@@ -121,6 +134,7 @@ public final class ClusterNode implements AutoCloseable {
     private static ClusterNode openMember(
             NodeSettings settings, PeerConnectionRouter router, ClusterBootstrap bootstrap, NodeIdentity identity)
             throws IOException {
+        router.claim(identity.directoryId());
         MetadataWitness witness = MetadataWitness.of(settings.metaDirectory(), identity);
         UpgradableMetadataLog metadata =
                 MetadataDamage.openMember(quorumSettings(settings, identity, router, bootstrap.address()), witness);
@@ -154,7 +168,7 @@ public final class ClusterNode implements AutoCloseable {
                 RatisSettings.peerId(identity),
                 new InetSocketAddress(0),
                 settings.quorum().call(),
-                router.clientSockets(),
+                router.memberSockets(),
                 router::quorumSocket,
                 (from, to) -> true);
         return new RatisSettings(
@@ -182,6 +196,9 @@ public final class ClusterNode implements AutoCloseable {
     /** Registers this run of the broker. Returns when that is committed. */
     public void register(List<Endpoint> endpoints, LogDirStatus logDirs) throws IOException {
         ClusterMode present = mode;
+        if (!isMember()) {
+            new FormerCluster(settings.metaDirectory()).requireOtherAddress(address(endpoints.getFirst()));
+        }
         present.register(
                 new BrokerRegistration(
                         identity.brokerId(),
@@ -204,21 +221,19 @@ public final class ClusterNode implements AutoCloseable {
 
     /**
      * Returns when this broker may serve clients. From then on it also admits new brokers to the cluster.
-     *
-     * @param refuseClients called with true while clients must use other brokers, because a disk of this one stalls
      */
-    public void serve(LogDirStatus logDirs, Consumer<Boolean> refuseClients) throws IOException {
+    public void serve(LogDirStatus logDirs, ClientControl clients) throws IOException {
         if (mode instanceof MemberMode member) {
-            serve(member, logDirs, refuseClients);
+            serve(member, logDirs, clients);
         }
-        router.onJoinRequest(new BrokerAdmission(this, logDirs, refuseClients)::answer);
+        router.onJoinRequest(new BrokerAdmission(this, router.clientSockets(), logDirs, clients)::answer);
     }
 
-    private void serve(MemberMode member, LogDirStatus logDirs, Consumer<Boolean> refuseClients) throws IOException {
+    private void serve(MemberMode member, LogDirStatus logDirs, ClientControl clients) throws IOException {
         var _ = member.replaced()
                 .thenAccept(nothing -> mustStop.complete(
                         "another process with broker id " + identity.brokerId() + " has registered in the cluster"));
-        member.serve(incarnation, logDirs, refuseClients);
+        member.serve(incarnation, logDirs, clients);
     }
 
     /**
@@ -227,7 +242,7 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @param address HOST:PORT where other brokers reach this one
      */
-    void becomeMember(String address, LogDirStatus logDirs, Consumer<Boolean> refuseClients) throws IOException {
+    void becomeMember(String address, LogDirStatus logDirs, ClientControl clients) throws IOException {
         if (!(mode instanceof MemberMode)) {
             // Without this file, the start after a crash would take the broker for a new member whose data is lost.
             new CleanShutdownFile(incarnation, PreviousRun.bootId(), false).write(settings.metaDirectory());
@@ -235,7 +250,7 @@ public final class ClusterNode implements AutoCloseable {
             mode = new MemberMode(settings, identity, metadata);
         }
         if (mode instanceof MemberMode member) {
-            serve(member, logDirs, refuseClients);
+            serve(member, logDirs, clients);
         }
     }
 
@@ -247,12 +262,50 @@ public final class ClusterNode implements AutoCloseable {
     /** Handles a connection of a metadata quorum that takes this single broker for a member. */
     private void answerQuorumMember(Socket socket) {
         try {
-            new StandaloneNode(identity.clusterId(), RatisSettings.peerId(identity))
-                    .reject(socket)
-                    .ifPresent(this::contactedByMember);
+            StandaloneNode.Caller caller =
+                    new StandaloneNode(identity.clusterId(), RatisSettings.peerId(identity)).reject(socket);
+            if (caller.expectsThisBroker()) {
+                contactedByMember(caller.peer());
+            } else {
+                calledByOtherCluster("broker " + RatisSettings.brokerId(caller.peer()) + " of cluster "
+                        + caller.cluster() + " expects broker " + RatisSettings.brokerId(caller.expected()) + " here");
+            }
         } catch (IOException e) {
             LOG.debug("A connection to the metadata quorum, which this broker does not have, has failed", e);
         }
+    }
+
+    /** Called on an event loop. */
+    private void calledWithoutProof(InetAddress caller, long trustedUntilNanos) {
+        if (isMember() || calledByOtherCluster.get()) {
+            return;
+        }
+        String who = "a broker at " + caller.getHostAddress() + ", which has another key, expects a member here";
+        if (System.nanoTime() - trustedUntilNanos < 0) {
+            Thread.ofPlatform().daemon().name("other-cluster").start(() -> calledByOtherCluster(who));
+        } else if (warnedOfCall.compareAndSet(false, true)) {
+            LOG.warn(
+                    "This broker is stand-alone, but {}. If this one should be that member, it runs with the wrong data"
+                            + " directory, and that cluster lacks the records that it accepts",
+                    who);
+        }
+    }
+
+    /** Stops this broker if it is a single one, and keeps it from starting at this address again. */
+    private void calledByOtherCluster(String caller) {
+        @Nullable BrokerRegistration self = metadata.image().brokers().get(identity.brokerId());
+        if (isMember() || self == null || !calledByOtherCluster.compareAndSet(false, true)) {
+            return;
+        }
+        String address = address(self.endpoints().getFirst());
+        FormerCluster former = new FormerCluster(settings.metaDirectory());
+        String reason = former.describe(caller, address, metadata.image());
+        try {
+            former.record(address, reason);
+        } catch (IOException e) {
+            LOG.warn("Cannot record that another cluster uses the address of this broker", e);
+        }
+        mustStop.complete(reason);
     }
 
     /** Stops this broker if it is a single one: a member of its cluster proves that its data directory is outdated. */

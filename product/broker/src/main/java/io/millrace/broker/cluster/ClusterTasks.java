@@ -1,5 +1,7 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.metadata.ratis.QuorumMembership;
+import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.broker.load.FullDiskReporter;
 import io.millrace.broker.load.LoadReporter;
 import io.millrace.metadata.ClusterImage;
@@ -15,7 +17,6 @@ import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -29,6 +30,7 @@ final class ClusterTasks implements AutoCloseable {
     private static final long TICK_MS = 50;
 
     private final int brokerId;
+    private final long sessionNanos;
     private final MetadataLog metadata;
     private final RatisMetadataLog quorum;
     private final ActiveController controller;
@@ -45,16 +47,18 @@ final class ClusterTasks implements AutoCloseable {
     /** The members whose addresses the quorum knows. */
     private PMap<Integer, ClusterMember> members = HashTreePMap.empty();
 
-    /** What reacts to log directories that fail, stall or are full, and reports their load. */
+    /** What reacts to log directories that fail, stall or are full, and to the loss of the controller, and reports the load. */
     private record LogDirWatch(
             FailedLogDirs failed,
             DiskProbe probe,
             StalledDiskHandler stalled,
+ ControllerLoss withoutController,
             LoadReporter load,
             FullDiskReporter full) {}
 
     ClusterTasks(int brokerId, UpgradableMetadataLog metadata, RatisMetadataLog quorum, NodeSettings settings) {
         this.brokerId = brokerId;
+        sessionNanos = settings.controller().sessionNanos();
         this.metadata = metadata;
         this.quorum = quorum;
         long heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(settings.heartbeatMs());
@@ -70,7 +74,7 @@ final class ClusterTasks implements AutoCloseable {
                 metadata,
                 quorum::sendToController,
                 heartbeatNanos,
-                settings.controller().sessionNanos());
+                sessionNanos);
         clocks = new ClockExchange(brokerId, metadata.clock(), quorum::sendToController);
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("cluster").daemon().factory());
@@ -85,13 +89,13 @@ final class ClusterTasks implements AutoCloseable {
         return heartbeats;
     }
 
-    /** @param refuseClients called with true while clients must use other brokers */
-    void watchLogDirs(LogDirStatus status, FailedLogDirs failed, DiskProbe probe, Consumer<Boolean> refuseClients) {
+    void watchLogDirs(LogDirStatus status, FailedLogDirs failed, DiskProbe probe, ClientControl clients) {
         stopWatching();
         logDirs = new LogDirWatch(
                 failed,
                 probe,
-                new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, refuseClients),
+                new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, clients::refuseClients),
+ new ControllerLoss(clients, sessionNanos),
                 new LoadReporter(status::load, quorum::sendToController, background),
                 new FullDiskReporter(brokerId, status::isAnyFull, metadata::submit, System.nanoTime()));
     }
@@ -110,6 +114,7 @@ final class ClusterTasks implements AutoCloseable {
             @Nullable LogDirWatch watch = logDirs;
             if (watch != null) {
                 watch.stalled.tick();
+                watchController(watch.withoutController, now);
             }
             if (!members.equals(image.members())) {
                 members = image.members();
@@ -130,6 +135,18 @@ final class ClusterTasks implements AutoCloseable {
                     .setCause(e)
                     .log("A periodic cluster task has failed and will be repeated");
         }
+    }
+
+    private void watchController(ControllerLoss loss, long nowNanos) {
+        QuorumMembership membership = quorum.membership();
+        loss.tick(
+                heartbeats.silentNanos(nowNanos),
+                () -> membership.members().stream()
+                        .filter(QuorumMember::isVoter)
+                        .map(member -> new ControllerLoss.Voter(
+                                RatisSettings.brokerId(member.peer()) == brokerId,
+                                membership.refusedSince(member.peer()).isPresent()))
+                        .toList());
     }
 
     private void updateAddress(ClusterMember member) {

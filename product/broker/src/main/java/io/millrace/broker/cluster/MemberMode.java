@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 
 /** One broker of a cluster of several. It serves clients when the active controller has unfenced it. */
@@ -72,9 +71,8 @@ final class MemberMode implements ClusterMode {
      * Reports to the controller that this broker can serve clients. Returns when the controller has unfenced it.
      *
      * @param incarnation of the registration
-     * @param refuseClients called with true while clients must use other brokers
      */
-    void serve(Uuid incarnation, LogDirStatus logDirs, Consumer<Boolean> refuseClients) throws IOException {
+    void serve(Uuid incarnation, LogDirStatus logDirs, ClientControl clients) throws IOException {
         tasks.watchLogDirs(
                 logDirs,
                 new FailedLogDirs(identity.brokerId(), metadata, logDirs, tasks.heartbeats()::logDirsFailed),
@@ -82,7 +80,7 @@ final class MemberMode implements ClusterMode {
                         logDirs,
                         DiskProbe.writer(settings.durable()),
                         settings.controller().sessionNanos()),
-                refuseClients);
+                clients);
         awaitAgreedTime(); // a broker that was the only one has not done so yet
         awaitBecomingVoter();
         StartupWait.await(

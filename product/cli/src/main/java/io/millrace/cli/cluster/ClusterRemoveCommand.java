@@ -1,5 +1,6 @@
 package io.millrace.cli.cluster;
 
+import picocli.CommandLine.Option;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
@@ -12,32 +13,56 @@ import picocli.CommandLine.Parameters;
     Example, with the steps before it:
       millrace cluster drain 3
       (stop broker 3)
-      millrace cluster remove 3\
+      millrace cluster remove 3
+
+    Example, to give the id of a lost broker to a new one:
+      millrace cluster remove 3 --force
+      millrace start --join HOST:PORT --set node.id=3\
     """)
 final class ClusterRemoveCommand extends AdminCommand {
     @Parameters(paramLabel = "BROKER", description = "The broker's id, see 'millrace cluster status'.")
     int id;
 
+    @Option(
+            names = "--force",
+            description =
+                    "Remove it although it has replicas. They stay assigned to its id, for the broker that replaces it. Partitions whose"
+                            + " last complete replica it had stay without a leader.")
+    boolean force;
+
     @Override
     protected void run(Admin admin) {
-        requireRemovable(ClusterDescription.of(admin), id);
+        ClusterDescription cluster = ClusterDescription.of(admin);
+        if (force) {
+            requireStopped(find(cluster, id));
+        } else {
+            requireRemovable(cluster, id);
+        }
         await(admin.unregisterBroker(id).all());
         printResult("Removed broker " + id + " from the cluster.", "broker", id, "removed", true);
     }
 
     /** @throws CliException with the step that has to come first */
     static void requireRemovable(ClusterDescription cluster, int id) {
-        Broker broker = cluster.brokers().stream()
-                .filter(each -> each.node().id() == id)
-                .findFirst()
-                .orElseThrow(() -> ClusterLayout.brokerNotFound(id));
+        Broker broker = find(cluster, id);
         if (!broker.replicas().isEmpty()) {
             throw CliException.failed("Broker " + id + " has replicas of " + PartitionNames.summary(broker.replicas())
                     + ". Move them with 'millrace cluster drain " + id
-                    + "', stop the broker, and remove it then.");
+                    + "', stop the broker, and remove it then. If another broker is to take its id, add --force.");
         }
+        requireStopped(broker);
+    }
+
+    private static Broker find(ClusterDescription cluster, int id) {
+        return cluster.brokers().stream()
+                .filter(each -> each.node().id() == id)
+                .findFirst()
+                .orElseThrow(() -> ClusterLayout.brokerNotFound(id));
+    }
+
+    private static void requireStopped(Broker broker) {
         if (!broker.node().isFenced()) {
-            throw CliException.failed("Broker " + id + " is running. Stop it first.");
+            throw CliException.failed("Broker " + broker.node().id() + " is running. Stop it first.");
         }
     }
 }

@@ -75,8 +75,9 @@ final class MembershipCommands {
             throw new RefusedCommandException(
                     Errors.DUPLICATE_BROKER_REGISTRATION,
                     "Broker id " + command.id() + " belongs to the broker at " + other.address()
-                            + ", which has another data directory. Set another node.id or none, or remove that broker"
-                            + " first");
+                            + ", which has another data directory. Set another node.id or none. If that broker is gone for"
+                            + " good, run 'millrace cluster remove " + command.id()
+                            + " --force', and start this one again");
         }
         return command.id();
     }

@@ -36,6 +36,7 @@ public final class BrokerLiveness {
     private final Map<Integer, Long> shutdownVersions = new HashMap<>();
 
     private Map<Integer, Long> refusedSince = Map.of();
+    private Set<Integer> unreachable = Set.of();
     private long lastCheck;
     private long formerControllerEpoch = -1;
 
@@ -90,6 +91,14 @@ public final class BrokerLiveness {
         refusedSince = Map.copyOf(since);
     }
 
+    /**
+     * Sets the brokers that send heartbeats, but that the controller cannot connect to. They are fenced until it can, unless they are half of
+     * all brokers: then the fault is more likely the controller's.
+     */
+    public void setUnreachable(Set<Integer> brokers, ClusterImage image) {
+        unreachable = 2 * brokers.size() < image.brokers().size() ? Set.copyOf(brokers) : Set.of();
+    }
+
     /** Names the controller before this one. All brokers used its address, so a refused connection does not mean that the address is wrong. */
     public void setFormerController(BrokerRegistration broker) {
         formerControllerEpoch = broker.epoch();
@@ -131,13 +140,14 @@ public final class BrokerLiveness {
 
     private Transition transition(
             Heartbeat heartbeat, BrokerRegistration broker, boolean caughtUp, ClusterImage image, long now) {
+        boolean wantFence = heartbeat.wantFence() || unreachable.contains(broker.id());
         return switch (broker.state()) {
             case FENCED -> {
-                boolean canUnfence = caughtUp && !heartbeat.wantFence() && !heartbeat.wantShutdown();
+                boolean canUnfence = caughtUp && !wantFence && !heartbeat.wantShutdown();
                 yield new Transition(canUnfence ? BrokerState.UNFENCED : BrokerState.FENCED, heartbeat.wantShutdown());
             }
             case UNFENCED -> {
-                if (heartbeat.wantFence() && hasOtherActiveBroker(broker.id(), image)) {
+                if (wantFence && hasOtherActiveBroker(broker.id(), image)) {
                     yield new Transition(BrokerState.FENCED, heartbeat.wantShutdown());
                 }
                 yield new Transition(

@@ -132,6 +132,11 @@ public final class ControllerTasks {
         }
     }
 
+    /** See {@link BrokerLiveness#setUnreachable}. */
+    public void setUnreachable(Set<Integer> brokers) {
+        withLock(() -> liveness.setUnreachable(brokers, log.image()));
+    }
+
     /** See {@link BrokerLiveness#setFormerController}. */
     public void setFormerController(BrokerRegistration broker) {
         withLock(() -> liveness.setFormerController(broker));

@@ -1,5 +1,6 @@
 package io.millrace.metadata.local;
 
+import io.millrace.metadata.local.MetaPropertiesFile.Owner;
 import static io.millrace.metadata.local.LogDirsFile.ABSENT;
 
 import java.io.IOException;
@@ -141,7 +142,9 @@ public final class LogDirIds {
         Map<Path, Uuid> stored = new HashMap<>();
         for (Path path : directories) {
             try {
-                MetaPropertiesFile.of(path).directoryId().ifPresent(id -> stored.put(path, id));
+                MetaPropertiesFile file = MetaPropertiesFile.of(path);
+                var _ = file.owner(); // a directory whose owner cannot be read has not been checked
+                file.directoryId().ifPresent(id -> stored.put(path, id));
             } catch (IOException e) {
                 missing.put(path, e);
             }
@@ -206,10 +209,11 @@ public final class LogDirIds {
     /**
      * Stores the ids of new directories, and the list for the next start. To be called before anything else is written to the directories.
      *
+     * @param owner is written into each directory, for {@link LogDirOwners}
      * @param offline directories that cannot be written
      * @param forgetRemoved whether removed directories can be left out of the list
      */
-    public void save(Set<Path> offline, boolean forgetRemoved) throws IOException {
+    public void save(NodeIdentity owner, Set<Path> offline, boolean forgetRemoved) throws IOException {
         if (ids.size() == 1 && lastRun.isEmpty()) {
             return;
         }
@@ -220,7 +224,7 @@ public final class LogDirIds {
             thisRun.replaceAll((id, path) -> ABSENT);
         }
         ids.forEach((path, id) -> {
-            boolean stored = !offline.contains(path) && !missing.containsKey(path) && tryToStoreId(path, id);
+            boolean stored = !offline.contains(path) && !missing.containsKey(path) && tryToStoreId(path, id, Owner.of(owner));
             if (stored || lastRun.containsKey(id)) {
                 thisRun.put(id, stored || !returning.contains(path) ? normal(path) : ABSENT);
             }
@@ -228,12 +232,12 @@ public final class LogDirIds {
         LogDirsFile.write(metaDirectory, thisRun);
     }
 
-    private static boolean tryToStoreId(Path path, Uuid id) {
+    private static boolean tryToStoreId(Path path, Uuid id, Owner owner) {
         try {
-            if (hasId(path, id)) {
+            if (hasId(path, id) && MetaPropertiesFile.of(path).owner().equals(Optional.of(owner))) {
                 DurableFiles.flush(path); // the list must not contain an id that a power loss can remove
             } else {
-                MetaPropertiesFile.of(path).write(id);
+                MetaPropertiesFile.of(path).write(id, owner);
             }
             return true;
         } catch (IOException e) {

@@ -74,6 +74,11 @@ public final class QuorumMembership {
         return node.isConnected(peer);
     }
 
+    /** Whether an observer fetches from this broker, which leads but cannot connect to it. A voter in that state loses the leader instead. */
+    public boolean isUnreachableObserver(String peer) {
+        return node.isUnreachableObserver(peer);
+    }
+
     /** Peer id of the leader, if this broker knows one. */
     public Optional<String> leader() {
         return node.role().leader();

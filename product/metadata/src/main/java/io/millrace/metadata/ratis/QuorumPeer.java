@@ -142,7 +142,7 @@ final class QuorumPeer implements Closeable {
         if (hasObservers()) {
             Map<String, String> brokers = QuorumMember.addresses(applied.get().image());
             feed.tick(brokers.keySet(), role.leader(), nowNanos);
-            leading().ifPresent(leader -> observers.tick(brokers, leader));
+            leading().ifPresentOrElse(leader -> observers.tick(brokers, leader), observers::reset);
         }
     }
 
@@ -241,6 +241,10 @@ final class QuorumPeer implements Closeable {
         }
         boolean isObserver = hasObservers() && !view().hasVoter(peer);
         return isObserver ? observers.isFetching(peer) : network.isConnected(peer);
+    }
+
+    boolean isUnreachableObserver(String peer) {
+        return observers.isUnreachable(peer);
     }
 
     void updateAddress(String peer, String address) {

@@ -82,6 +82,20 @@ class BrokerLivenessTest {
     }
 
     @Test
+    void fencesObserversThatCannotBeReachedUnlessTheyAreHalfOfTheBrokers() {
+        apply(new RegisterBroker(RandomCommands.broker(2, null, false)));
+        liveness.setUnreachable(Set.of(1, 2), image);
+        assertThat(heartbeat(2, broker(2).epoch(), 100, false).fenced()).isFalse();
+
+        liveness.setUnreachable(Set.of(2), image);
+        assertThat(heartbeat(2, broker(2).epoch(), 200, false).fenced()).isTrue();
+        assertThat(heartbeat(2, broker(2).epoch(), 300, false).fenced()).isTrue();
+
+        liveness.setUnreachable(Set.of(), image);
+        assertThat(heartbeat(2, broker(2).epoch(), 400, false).fenced()).isFalse();
+    }
+
+    @Test
     void keepsAnUnreachableBrokerThatSendsHeartbeats() {
         liveness.setRefusedSince(Map.of(1, 100L));
         for (long now = 500; now < 3 * SESSION; now += 2_000) {

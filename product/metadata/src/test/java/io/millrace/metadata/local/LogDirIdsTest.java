@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class LogDirIdsTest {
+    private static final NodeIdentity BROKER = new NodeIdentity(0, new Uuid(1, 1), new Uuid(2, 2));
+
     @TempDir
     private Path root;
 
@@ -41,7 +43,7 @@ class LogDirIdsTest {
 
     private LogDirIds findAndSave(Path... directories) throws IOException {
         LogDirIds ids = find(Set.of(), directories);
-        ids.save(Set.of(), true);
+        ids.save(BROKER, Set.of(), true);
         return ids;
     }
 
@@ -82,13 +84,13 @@ class LogDirIdsTest {
         assertThat(after.missing()).isEmpty();
         assertThat(after.ids().get(second)).isNotEqualTo(before.ids().get(second));
         assertThat(after.hasRemoved()).isTrue();
-        after.save(Set.of(), false);
+        after.save(BROKER, Set.of(), false);
         LogDirIds next = find(Set.of(), first, second);
         assertThat(next.ids()).isEqualTo(after.ids());
         assertThat(next.hasRemoved())
                 .as("removal not reported to the cluster yet")
                 .isTrue();
-        next.save(Set.of(), true);
+        next.save(BROKER, Set.of(), true);
         assertThat(find(Set.of(), first, second).hasRemoved()).isFalse();
     }
 
@@ -106,10 +108,10 @@ class LogDirIdsTest {
         assertThat(findAndSave(first, second).returning()).isEmpty();
         Files.createDirectory(second.resolve("topics").resolve("t-0"));
         for (boolean forgetRemoved : List.of(true, false)) {
-            find(Set.of(), first).save(Set.of(), forgetRemoved);
+            find(Set.of(), first).save(BROKER, Set.of(), forgetRemoved);
             LogDirIds offline = find(Set.of(), first, second);
             assertThat(offline.returning()).containsExactly(second);
-            offline.save(Set.of(second), forgetRemoved);
+            offline.save(BROKER, Set.of(second), forgetRemoved);
             assertThat(findAndSave(first, second).returning())
                     .as("offline in the last run")
                     .containsExactly(second);
@@ -126,7 +128,7 @@ class LogDirIdsTest {
         deleteContents(second);
         LogDirIds unmounted = find(registeredIds, first, second);
         assertThat(unmounted.missing()).containsOnlyKeys(second);
-        unmounted.save(Set.of(), true);
+        unmounted.save(BROKER, Set.of(), true);
         assertThat(find(Set.of(), first, second).missing()).containsOnlyKeys(second);
         Files.createDirectory(second.resolve("topics"));
         assertThat(find(Set.of(), first, second).missing()).as("mounted again").isEmpty();

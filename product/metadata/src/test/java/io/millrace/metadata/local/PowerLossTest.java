@@ -96,6 +96,6 @@ class PowerLossTest {
 
     private static void saveIds(List<Path> directories) throws IOException {
         LogDirIds.find(directories.getFirst().resolve("meta"), directories, path -> Uuid.ZERO_UUID, Set.of())
-                .save(Set.of(), true);
+                .save(new NodeIdentity(0, new Uuid(1, 1), new Uuid(2, 2)), Set.of(), true);
     }
 }

@@ -22,9 +22,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsPeerSockets implements Supplier<Socket> {
     private final BrokerTls tls;
+    private final boolean toMembers;
 
-    public TlsPeerSockets(BrokerTls tls) {
+    /** @param toMembers whether the other brokers are members of this one's cluster, and have to be told so if they have another key */
+    public TlsPeerSockets(BrokerTls tls, boolean toMembers) {
         this.tls = tls;
+        this.toMembers = toMembers;
     }
 
     /** Creates an unconnected socket. */
@@ -39,19 +42,33 @@ public final class TlsPeerSockets implements Supplier<Socket> {
 
         @Override
         public void connect(SocketAddress address, int timeoutMs) throws IOException {
-            plain.connect(address, timeoutMs);
-            plain.setSoTimeout(timeoutMs);
-            SSLSocket socket = encrypt();
+            SSLSocket socket = open(address, timeoutMs);
             socket.getOutputStream().write(tls.greeting(End.CLIENT, socket.getSession()));
             byte[] proof = socket.getInputStream().readNBytes(BrokerTls.GREETING_BYTES);
             if (!tls.isGreeting(proof, End.SERVER, socket.getSession())) {
-                throw new IOException(BrokerTls.OTHER_KEY);
+                IOException otherKey = new IOException(BrokerTls.OTHER_KEY);
+                if (toMembers) {
+                    call(address, timeoutMs, otherKey);
+                }
+                throw otherKey;
             }
             plain.setSoTimeout(0);
             encrypted = socket;
         }
 
-        private SSLSocket encrypt() throws IOException {
+        private void call(SocketAddress address, int timeoutMs, IOException failure) {
+            try (AuthenticatedSocket second = new AuthenticatedSocket()) {
+                SSLSocket socket = second.open(address, timeoutMs);
+                socket.getOutputStream().write(BrokerTls.callOfMember());
+                var _ = socket.getInputStream().read(); // an earlier close could discard the call
+            } catch (IOException e) {
+                failure.addSuppressed(e);
+            }
+        }
+
+        private SSLSocket open(SocketAddress address, int timeoutMs) throws IOException {
+            plain.connect(address, timeoutMs);
+            plain.setSoTimeout(timeoutMs);
             try {
                 SSLSocket socket = (SSLSocket) tls.sockets().createSocket(plain, null, plain.getPort(), true);
                 socket.setSSLParameters(BrokerTls.parameters(socket.getSSLParameters()));

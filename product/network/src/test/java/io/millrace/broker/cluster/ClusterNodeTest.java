@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.cluster.join.JoinResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -100,7 +101,7 @@ class ClusterNodeTest {
         ClusterNode node = ClusterNode.openStandalone(settings("first"), router);
         apply(node, new CreateCluster(node.identity().clusterId(), FeatureLevel.LATEST));
         register(node, JoinClient.resolve(address).getPort());
-        node.serve(new OneLogDir(), refuse -> {});
+        node.serve(new OneLogDir(), server);
         return node;
     }
 
@@ -145,8 +146,9 @@ class ClusterNodeTest {
     }
 
     private JoinClient client(Uuid cluster, boolean joins) {
-        AdmitBroker broker =
-                new AdmitBroker(AdmitBroker.ANY_ID, OTHER_DIRECTORY, address, null, FeatureLevelRange.KNOWN);
+        router.claim(OTHER_DIRECTORY); // the one listener stands for both brokers
+        String own = address.replace("127.0.0.1", "localhost");
+        AdmitBroker broker = new AdmitBroker(AdmitBroker.ANY_ID, OTHER_DIRECTORY, own, null, FeatureLevelRange.KNOWN);
         return new JoinClient(Socket::new, List.of(address), new JoinRequest(cluster, joins, broker), 0);
     }
 
@@ -196,6 +198,28 @@ class ClusterNodeTest {
         assertThat(client(node.identity().clusterId(), false).isRemoved()).isFalse();
         assertThat(node.mustStop().get(60, TimeUnit.SECONDS)).contains("older copy");
         node.metadata().close();
+    }
+
+    /** After a power failure, the first broker may have started without its disk while the others start, too. */
+    @Test
+    void doesNotStopMemberOfAnotherClusterThatReportsItsAddress() throws Exception {
+        ClusterNode node = startStandalone();
+        JoinRequest request = new JoinRequest(
+                new Uuid(6, 6), false, new AdmitBroker(1, OTHER_DIRECTORY, "h:1", null, FeatureLevelRange.KNOWN));
+
+        assertThat(new BrokerAdmission(node, Socket::new, new OneLogDir(), server).answer(request))
+                .isInstanceOf(JoinResponse.Retry.class);
+        node.metadata().close();
+    }
+
+    @Test
+    void callWithoutProofStopsOnlyANewBroker() throws Exception {
+        startStandalone().metadata().close();
+        ClusterNode restarted = ClusterNode.openStandalone(settings("first"), router);
+        router.calledWithoutProof(InetAddress.getLoopbackAddress());
+
+        await().during(Duration.ofMillis(300)).until(() -> !restarted.mustStop().isDone());
+        restarted.metadata().close();
     }
 
     /** The broker id may have belonged to a broker with more disks, whose replicas this one must not lead. */

@@ -29,7 +29,10 @@ import javax.net.ssl.X509ExtendedTrustManager;
  * </pre>
  *
  * The proof covers the channel binding of this connection (RFC 9266, which needs TLS 1.3). A man in the middle has two
- * connections, with different bindings, and cannot forward a proof. Safe for any thread.
+ * connections, with different bindings, and cannot forward a proof.
+ *
+ * <p>A broker that finds another key at the address of a member of its cluster says so on a new connection, with the magic MRPEcal1 and
+ * zeros for a proof. That member may have lost its data directory, and the key with it. Safe for any thread.
  */
 public final class BrokerTls {
     /**
@@ -53,6 +56,7 @@ public final class BrokerTls {
     static final String[] PROTOCOLS = {"TLSv1.3"};
 
     private static final long MAGIC = 0x4d525045_6b657931L;
+    private static final long CALL_MAGIC = 0x4d525045_63616c31L;
     private static final String CHANNEL_BINDING = "EXPORTER-Channel-Binding";
     private static final int CHANNEL_BINDING_BYTES = 32;
 
@@ -94,6 +98,11 @@ public final class BrokerTls {
                 .putLong(MAGIC)
                 .put(key.proof(self, channelBinding(session)))
                 .array();
+    }
+
+    /** The greeting that tells a broker with another key that a cluster expects a member at its address. It proves nothing. */
+    public static byte[] callOfMember() {
+        return ByteBuffer.allocate(GREETING_BYTES).putLong(CALL_MAGIC).array();
     }
 
     /** Whether a received greeting proves that the other end knows the cluster key. */

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 @Timeout(600)
 class ClusterFaultsTest {
-    private static final List<Integer> IDS = List.of(0, 1, 2);
+    private static final List<Integer> IDS = BrokerTrio.IDS;
     private static final String DELETED_KEY = "deleted key";
     private static final Map<Integer, String> ADDRESSES = new ConcurrentHashMap<>();
 
@@ -50,81 +50,15 @@ class ClusterFaultsTest {
     private static DiskState killed;
     private static DiskState stopped;
 
-    /** Brokers that start in the background, because each waits for a majority. */
-    private static final class Cluster implements AutoCloseable {
-        private final ExecutorService threads = Executors.newCachedThreadPool();
-        private final Map<Integer, Future<BrokerServer>> brokers = new HashMap<>();
-
-        void start(int id) {
-            Map<String, String> options = new HashMap<>(Map.of(
-                    "listen",
-                    ADDRESSES.getOrDefault(id, "127.0.0.1:0"),
-                    "log.cleaner.backoff.ms",
-                    "200",
-                    "data.dir",
-                    root.resolve(Integer.toString(id)).toString()));
-            if (!ADDRESSES.isEmpty()) {
-                options.put("join", String.join(",", ADDRESSES.values()));
-            }
-            brokers.put(
-                    id, threads.submit(() -> BrokerServer.start(BrokerConfig.of(Ledger.SETTINGS, Map.of(), options))));
-        }
-
-        BrokerServer broker(int id) throws Exception {
-            return Objects.requireNonNull(brokers.get(id)).get(90, TimeUnit.SECONDS);
-        }
-
-        void awaitWhole() throws Exception {
-            for (int id : IDS) {
-                BrokerServer broker = broker(id);
-                await().pollDelay(Duration.ZERO)
-                        .atMost(Ledger.TIMEOUT)
-                        .ignoreExceptions()
-                        .untilAsserted(() -> {
-                            assertThat(broker.quorum().get().members())
-                                    .hasSize(3)
-                                    .allMatch(QuorumState.Member::votes);
-                            assertThat(broker.image().topics().values())
-                                    .flatMap(TopicImage::partitions)
-                                    .allMatch(partition -> partition.inSync().size() == 3);
-                        });
-            }
-        }
-
-        void assertHealed() throws Exception {
-            awaitWhole();
-            try (Ledger ledger = new Ledger(broker(0))) {
-                ledger.assertComplete();
-                assertThat(ledger.unknownLogs()).isEmpty();
-            }
-            for (int id : IDS) {
-                assertThat(broker(id).broken()).isNotDone();
-            }
-        }
-
-        @Override
-        public void close() {
-            threads.shutdownNow();
-            threads.close();
-            brokers.values().parallelStream()
-                    .filter(start -> start.state() == Future.State.SUCCESS)
-                    .forEach(start -> start.resultNow().closeWithCluster());
-        }
-    }
-
     @BeforeAll
     static void writeHistory() throws Exception {
-        try (Cluster cluster = new Cluster()) {
-            for (int id : IDS) {
-                cluster.start(id);
-                ADDRESSES.put(id, "127.0.0.1:" + Ledger.port(cluster.broker(id)));
-            }
-            cluster.awaitWhole();
+        try (BrokerTrio cluster = new BrokerTrio(root, ADDRESSES)) {
+            cluster.found();
             try (Ledger ledger = new Ledger(cluster.broker(0))) {
                 ledger.writeFirstPart(3);
             }
         }
-        try (Cluster cluster = new Cluster()) { // a new term, with a segment of its own
+        try (BrokerTrio cluster = new BrokerTrio(root, ADDRESSES)) { // a new term, with a segment of its own
             IDS.forEach(cluster::start);
             cluster.awaitWhole();
             older = DiskState.of(root);
@@ -148,7 +82,7 @@ class ClusterFaultsTest {
 
     private static void check(DiskState state) throws Exception {
         state.writeTo(root);
-        try (Cluster cluster = new Cluster()) {
+        try (BrokerTrio cluster = new BrokerTrio(root, ADDRESSES)) {
             IDS.forEach(cluster::start);
             cluster.assertHealed();
         }
@@ -170,7 +104,7 @@ class ClusterFaultsTest {
     private static void assertFetchedAgain(DiskState state) throws Exception {
         state.writeTo(root);
         assertThat(hasDeletedKey("0/topics")).isTrue();
-        try (Cluster cluster = new Cluster()) {
+        try (BrokerTrio cluster = new BrokerTrio(root, ADDRESSES)) {
             cluster.start(1);
             cluster.start(2);
             BrokerServer intact = cluster.broker(1);
@@ -192,7 +126,7 @@ class ClusterFaultsTest {
     /** Returns the files from before the deletion. */
     private static DiskState deleteKeyAndItsTombstone() throws Exception {
         stopped.writeTo(root);
-        try (Cluster cluster = new Cluster()) {
+        try (BrokerTrio cluster = new BrokerTrio(root, ADDRESSES)) {
             IDS.forEach(cluster::start);
             cluster.awaitWhole();
             try (Ledger ledger = new Ledger(cluster.broker(0))) {
@@ -245,7 +179,7 @@ class ClusterFaultsTest {
     void adoptsFromReturningBrokersWhatARecoveredOneLacks() throws Exception {
         stopped.with("0/", older).writeTo(root);
         QuorumRecovery.plan(root.resolve("0/meta")).recover();
-        try (Cluster cluster = new Cluster()) {
+        try (BrokerTrio cluster = new BrokerTrio(root, ADDRESSES)) {
             for (int id : IDS) { // one at a time: together the other two would be the old majority
                 cluster.start(id);
                 cluster.broker(id);

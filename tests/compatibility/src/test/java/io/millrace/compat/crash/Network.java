@@ -111,6 +111,31 @@ public final class Network implements AutoCloseable {
         }
     }
 
+    /**
+     * Lets a firewall at a host block the connections to a port, also those that are open. The host's own connections still work.
+     *
+     * @param from a host, or the number of hosts for this JVM
+     * @param silent whether packets are dropped. Otherwise they are refused
+     */
+    void block(int from, int to, int port, boolean silent) {
+        var source = from == hosts.size() ? subnet + 254 : address(from);
+        nft(
+                to,
+                "add table ip cut; add chain ip cut in { type filter hook input priority 0; }; add rule ip cut in ip saddr "
+                        + source + " tcp dport " + port + (silent ? " drop" : " reject with tcp reset"));
+    }
+
+    /** Undoes {@link #block} at all hosts. */
+    void unblock() {
+        for (int host = 0; host < hosts.size(); host++) {
+            nft(host, "add table ip cut; delete table ip cut");
+        }
+    }
+
+    private void nft(int host, String commands) {
+        ForkedCommand.of(hosts.get(host).command(List.of("nft", commands))).run().assertSucceeded();
+    }
+
     /** Connects all hosts again. */
     void heal() {
         for (int from = 0; from < hosts.size(); from++) {

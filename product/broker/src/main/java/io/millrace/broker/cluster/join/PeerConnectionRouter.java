@@ -1,5 +1,8 @@
 package io.millrace.broker.cluster.join;
 
+import java.net.InetAddress;
+import java.util.Optional;
+import org.apache.kafka.common.Uuid;
 import io.millrace.security.BrokerKey;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -27,6 +30,7 @@ public final class PeerConnectionRouter implements PeerConnections {
     private static final int HANDLED_MAX = 64;
 
     private final Supplier<Socket> clientSockets;
+    private final Supplier<Socket> memberSockets;
     private final @Nullable BrokerKey key;
     private final AtomicInteger handled = new AtomicInteger();
     /** Null while this broker has no metadata quorum. */
@@ -36,12 +40,21 @@ public final class PeerConnectionRouter implements PeerConnections {
     private volatile Function<JoinRequest, JoinResponse> joinRequests =
             request -> new JoinResponse.Retry("it is still starting");
 
+    private volatile Consumer<InetAddress> unprovenCalls = _ -> {};
+    private volatile IdentityProbe self = new IdentityProbe(Uuid.randomUuid(), Uuid.ZERO_UUID);
+
+    public PeerConnectionRouter(Supplier<Socket> clientSockets, @Nullable BrokerKey key) {
+        this(clientSockets, clientSockets, key);
+    }
+
     /**
      * @param clientSockets connects to the routers of other brokers: with TLS if they use it, as this one
+     * @param memberSockets the same, for the metadata quorum
      * @param key authenticates brokers without TLS; null if they use TLS among each other
      */
-    public PeerConnectionRouter(Supplier<Socket> clientSockets, @Nullable BrokerKey key) {
+    public PeerConnectionRouter(Supplier<Socket> clientSockets, Supplier<Socket> memberSockets, @Nullable BrokerKey key) {
         this.clientSockets = clientSockets;
+        this.memberSockets = memberSockets;
         this.key = key;
     }
 
@@ -52,6 +65,31 @@ public final class PeerConnectionRouter implements PeerConnections {
 
     public Supplier<Socket> clientSockets() {
         return clientSockets;
+    }
+
+    public Supplier<Socket> memberSockets() {
+        return memberSockets;
+    }
+
+    /** Sets the directory id that this process names in an {@link IdentityProbe}. */
+    public void claim(Uuid directory) {
+        self = new IdentityProbe(self.process(), directory);
+    }
+
+    /** The answer of the broker at an address, unless that is this process. Blocks. */
+    public Optional<IdentityProbe> otherProcessAt(String address) {
+        return IdentityProbe.ask(clientSockets, address)
+                .filter(other -> !other.process().equals(self.process()));
+    }
+
+    /** @param handler see {@link #calledWithoutProof} */
+    public void onCallWithoutProof(Consumer<InetAddress> handler) {
+        unprovenCalls = handler;
+    }
+
+    @Override
+    public void calledWithoutProof(InetAddress caller) {
+        unprovenCalls.accept(caller);
     }
 
     /** Queues connections to the metadata quorum, which is about to start. */
@@ -93,6 +131,8 @@ public final class PeerConnectionRouter implements PeerConnections {
         HandoffServerSocket present = quorum;
         if (magic == JoinRequest.MAGIC) {
             handle(socket, this::answer);
+        } else if (magic == IdentityProbe.MAGIC) {
+            handle(socket, this::answerProbe);
         } else if (present == null) {
             handle(socket, withoutQuorum);
         } else if (!present.handOff(socket)) {
@@ -116,6 +156,14 @@ public final class PeerConnectionRouter implements PeerConnections {
                 handled.decrementAndGet();
             }
         });
+    }
+
+    private void answerProbe(Socket socket) {
+        try {
+            self.answer(socket);
+        } catch (IOException e) {
+            LOG.debug("Cannot tell {} which broker this is", socket, e);
+        }
     }
 
     private void answer(Socket socket) {

@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster.join;
 
+import java.net.InetAddress;
 import io.millrace.security.BrokerKey;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
@@ -12,12 +13,18 @@ public interface PeerConnections {
     /** The first four bytes of every connection between brokers: "MRPE". */
     int MAGIC = 0x4d525045;
 
+    /** The first eight bytes of a connection to a member of the metadata quorum: "MRPEERv1". */
+    long QUORUM_MAGIC = 0x4d525045_45527631L;
+
     /**
      * Takes over a connection. Must not block.
      *
      * @param magic the first eight bytes, which name the protocol. They can still be read from the socket
      */
     void accepted(long magic, Socket socket);
+
+    /** Reports a connection that expects a member of its cluster here, and was refused because it has another key. Must not block. */
+    default void calledWithoutProof(InetAddress caller) {}
 
     /** Key with which brokers authenticate at a listener without TLS. Null if they use TLS among each other. */
     default @Nullable BrokerKey key() {

@@ -1,5 +1,9 @@
 package io.millrace.metadata.ratis.observer;
 
+import java.util.NavigableSet;
+import java.util.TreeSet;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.state.QuorumView;
 import java.time.Duration;
@@ -13,16 +17,29 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The leader's contact with the brokers that do not vote. It announces itself to those that do not fetch from it. That also finds out whether
- * their address refuses connections. To the others it keeps no connection. A timer calls {@link #tick}; the other methods are safe for any thread.
+ * their address refuses connections. To the others it keeps no connection, but tries one after another whether they can be reached. A timer calls {@link #tick}; the other methods are safe for any thread.
  */
 public final class ObserverContacts {
     private static final Logger LOG = LoggerFactory.getLogger(ObserverContacts.class);
+
+    /** Between the attempts at two observers. Each costs a TLS handshake. */
+    private static final long TRY_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** Longer than one attempt can take. */
+    private static final long UNREACHABLE_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final PeerNetwork network;
     private final MetadataFeed feed;
     private final Function<String, CompletableFuture<byte[]>> announcer;
     private final long silenceNanos;
     private final Set<String> announcing = ConcurrentHashMap.newKeySet();
+
+    /** The observers that fetch but do not answer, with the start of the first attempt. */
+    private final Map<String, Long> unansweredSince = new ConcurrentHashMap<>();
+
+    private final Set<String> unreachable = ConcurrentHashMap.newKeySet();
+    private String lastTried = "";
+    private long nextTryNanos = System.nanoTime();
 
     /**
      * @param announcer sends the announcement to a peer
@@ -53,6 +70,7 @@ public final class ObserverContacts {
      */
     public void tick(Map<String, String> brokers, MetadataFeed.Source leader) {
         QuorumView view = leader.view();
+        NavigableSet<String> fetching = new TreeSet<>();
         brokers.forEach((peer, address) -> {
             if (view.hasVoter(peer)) {
                 return;
@@ -60,19 +78,50 @@ public final class ObserverContacts {
             if (!isFetching(peer)) {
                 announce(peer, address);
             } else if (!leader.needsRaftOn(peer)) {
-                network.release(peer);
+                fetching.add(peer);
             }
         });
+        unansweredSince.keySet().retainAll(fetching);
+        unreachable.retainAll(unansweredSince.keySet());
+        if (!fetching.isEmpty() && System.nanoTime() - nextTryNanos >= 0) {
+            nextTryNanos = System.nanoTime() + TRY_INTERVAL_NANOS;
+            lastTried = Objects.requireNonNullElse(fetching.higher(lastTried), fetching.first());
+            unansweredSince.putIfAbsent(lastTried, System.nanoTime());
+        }
+        for (String peer : fetching) {
+            if (unansweredSince.containsKey(peer)) {
+                announce(peer, Objects.requireNonNull(brokers.get(peer)));
+            } else {
+                network.release(peer);
+            }
+        }
+    }
+
+    /** Forgets the attempts, when this broker does not lead. */
+    public void reset() {
+        unansweredSince.clear();
+        unreachable.clear();
+    }
+
+    /** Whether an observer fetches from this broker, but connections to it fail. Followers and clients probably cannot reach it either. */
+    public boolean isUnreachable(String peer) {
+        return unreachable.contains(peer);
     }
 
     private void announce(String peer, String address) {
         if (announcing.add(peer)) {
             network.addAddress(peer, address);
             var _ = announcer.apply(peer).whenComplete((response, failure) -> {
-                announcing.remove(peer);
-                if (failure != null) {
+                @Nullable Long since = unansweredSince.get(peer);
+                if (failure == null) {
+                    unansweredSince.remove(peer);
+                } else {
                     LOG.debug("Cannot announce this controller to peer {}: {}", peer, failure.toString());
+                    if (since != null && System.nanoTime() - since >= UNREACHABLE_AFTER_NANOS) {
+                        unreachable.add(peer);
+                    }
                 }
+                announcing.remove(peer);
             });
         }
     }

@@ -5,7 +5,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -15,8 +14,16 @@ import org.apache.kafka.common.Uuid;
  * @param self id that the broker has as a peer
  */
 public record StandaloneNode(Uuid cluster, String self) {
-    /** Rejects the handshake on a new connection. Returns the id of the other peer if it considers this broker a member of its cluster. */
-    public Optional<String> reject(Socket socket) throws IOException {
+    /**
+     * A peer that has connected.
+     *
+     * @param expected id of the peer that it expects at this address
+     * @param expectsThisBroker whether that is this very broker, of this cluster
+     */
+    public record Caller(Uuid cluster, String peer, String expected, boolean expectsThisBroker) {}
+
+    /** Rejects the handshake on a new connection. */
+    public Caller reject(Socket socket) throws IOException {
         Handshake other = Handshake.read(new DataInputStream(socket.getInputStream()));
         boolean isExpected = other.cluster().equals(cluster) && other.to().equals(self);
         // not OUTDATED: that would stop the other broker, whose data is newer
@@ -28,6 +35,6 @@ public record StandaloneNode(Uuid cluster, String self) {
                                 ? "Broker " + self
                                         + " runs with an old data directory, from before it had other brokers"
                                 : "Broker " + self + " is the only one of cluster " + cluster));
-        return isExpected ? Optional.of(other.from()) : Optional.empty();
+        return new Caller(other.cluster(), other.from(), other.to(), isExpected);
     }
 }

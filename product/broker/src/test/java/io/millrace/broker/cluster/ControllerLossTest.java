@@ -1,0 +1,71 @@
+package io.millrace.broker.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.broker.cluster.ControllerLoss.Voter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ControllerLossTest implements ClientControl {
+    private static final Voter SELF = new Voter(true, false);
+    private static final Voter SILENT = new Voter(false, false);
+    private static final Voter REFUSING = new Voter(false, true);
+
+    private final ControllerLoss loss = new ControllerLoss(this, 8);
+    private final List<Long> disconnects = new ArrayList<>();
+    private Duration patience = Duration.ZERO;
+    private long now;
+
+    @Override
+    public void refuseClients(boolean refuse) {
+        throw new AssertionError("The others may be down");
+    }
+
+    @Override
+    public void disconnectClients() {
+        disconnects.add(now);
+    }
+
+    @Override
+    public void sendClientsAway(Duration next) {
+        patience = next;
+    }
+
+    private void beSilentUntil(long end, Voter... voters) {
+        for (now = 0; now <= end; now++) {
+            loss.tick(now, () -> List.of(voters));
+        }
+    }
+
+    @Test
+    void sendsClientsAwayFromAfterItsSessionUntilItHasAController() {
+        beSilentUntil(9, SELF, SILENT, SILENT);
+        assertThat(patience).isZero();
+
+        beSilentUntil(50, SELF, SILENT, SILENT);
+        assertThat(patience).isEqualTo(ControllerLoss.PATIENCE);
+        assertThat(disconnects).containsExactly(10L, 20L, 40L);
+
+        beSilentUntil(0, SELF, SILENT, SILENT);
+        assertThat(patience).isZero();
+        beSilentUntil(10, SELF, SILENT, SILENT);
+        assertThat(disconnects).endsWith(40L, 10L);
+    }
+
+    @Test
+    void delaysClientsOnlyBrieflyIfTheOthersSeemToHaveStopped() {
+        beSilentUntil(10, SELF, SILENT, REFUSING);
+
+        assertThat(patience).isEqualTo(ControllerLoss.SHORT_PATIENCE);
+    }
+
+    @Test
+    void keepsClientsIfNoMajorityIsPossibleWithoutThisBroker() {
+        beSilentUntil(50, SELF, SILENT);
+
+        assertThat(patience).isZero();
+        assertThat(disconnects).isEmpty();
+    }
+}

@@ -117,7 +117,7 @@ class NetworkFaultsIT {
         others.forEach(id -> cluster.broker(id).pause());
         try {
             await().atMost(TIMEOUT)
-                    .until(() -> cluster.broker(last).logAfter(logged).contains("has had no controller"));
+                    .until(() -> cluster.broker(last).logAfter(logged).contains("sends clients to them"));
             JavaClients clients = new JavaClients(cluster.broker(last).bootstrap());
             KafkaProducer<String, String> producer =
                     clients.producer(Map.of("enable.idempotence", false, "max.block.ms", TIMEOUT.toMillis()));

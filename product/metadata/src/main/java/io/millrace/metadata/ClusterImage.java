@@ -198,6 +198,11 @@ public record ClusterImage(
                 && !deleted.discarded().contains(topicId);
     }
 
+    /** Whether a topic exists, or can still be restored or adopted. */
+    public boolean existsOrCanReturn(Uuid topicId) {
+        return topic(topicId).isPresent() || deleted.kept().containsKey(topicId) || isUnknown(topicId);
+    }
+
     public boolean has(TopicIdPartition partition) {
         return topic(partition.topicId())
                 .filter(topic -> partition.partition() < topic.partitions().size())

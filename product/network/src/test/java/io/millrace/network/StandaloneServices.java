@@ -253,7 +253,7 @@ final class StandaloneServices implements AutoCloseable {
                 new SettleRecordsOperation(shares),
                 new ShareCountsOperation(shareStates, shares, latestOffsets),
                 new ListDeadLettersOperation(shares),
-                new RedriveOperation(shareStates, shares),
+                new RedriveOperation(shareStates, shares, latestOffsets),
                 new MoveOperation(metadata, false),
                 new MoveOperation(metadata, true),
                 new DescribeMovesOperation(metadata),

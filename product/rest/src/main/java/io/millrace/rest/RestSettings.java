@@ -1,5 +1,7 @@
 package io.millrace.rest;
 
+import io.millrace.broker.share.ShareGroupSettings;
+import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
 import io.millrace.http.PublicUrl;
 import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
@@ -15,8 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origins those whose web pages may use it (CORS). There is no wildcard, because browsers add stored logins to the requests of any page
  * @param bodyBytesMax of a request with records
+ * @param attempts finds the number of deliveries of a queue
  */
-public record RestSettings(Set<String> origins, int bodyBytesMax) {
+public record RestSettings(Set<String> origins, int bodyBytesMax, Limited attempts) {
     /** @throws InvalidConfigurationException if an origin is invalid */
     public static RestSettings of(ConfigValues values) {
         Set<String> origins = new HashSet<>();
@@ -25,7 +28,7 @@ public record RestSettings(Set<String> origins, int bodyBytesMax) {
         }
         return new RestSettings(Set.copyOf(origins), (int) Math.min(
                 values.intValue(BrokerConfigs.HTTP_REQUEST_MAX_BYTES),
-                Runtime.getRuntime().maxMemory() / 32));
+                Runtime.getRuntime().maxMemory() / 32), ShareGroupSettings.Defaults.of(values).deliveryCount());
     }
 
     public boolean allows(String origin) {

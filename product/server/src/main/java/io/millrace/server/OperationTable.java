@@ -51,7 +51,7 @@ final class OperationTable {
         all.add(new MoveOperation(log, false));
         all.add(new MoveOperation(log, true));
         all.add(new PinOperation(log));
-        all.add(new RedriveOperation(shares.states(), shares.requests()));
+        all.add(new RedriveOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new RegistryOperation(extensions.registry()));
         all.add(new SettleRecordsOperation(shares.requests()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));

@@ -80,7 +80,7 @@ public record ShareGroups(
                 new ReadShareGroupStateSummaryHandler(coordinator));
     }
 
-    /** Follows the leaders of {@code __share_group_state}, and deletes the state of deleted topics. */
+    /** Follows the leaders of {@code __share_group_state}, and deletes the state of topics that cannot be restored any more. */
     public MetadataLog.ImageListener elections(int brokerId) {
         ShardElections elections = new ShardElections(brokerId, Topic.SHARE_GROUP_STATE_TOPIC_NAME, coordinator);
         return (before, after, delta) -> {
@@ -88,7 +88,7 @@ public record ShareGroups(
             boolean isAnyDeleted = delta.topics().stream()
                     .map(before.topics()::get)
                     .anyMatch(topic -> topic != null && !after.topicNames().containsKey(topic.id()));
-            if (isAnyDeleted) {
+            if (isAnyDeleted || after.deleted().kept().size() < before.deleted().kept().size()) {
                 coordinator.onTopicsDeleted();
             }
         };

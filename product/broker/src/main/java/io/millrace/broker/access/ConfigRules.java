@@ -1,9 +1,12 @@
 package io.millrace.broker.access;
 
 import io.millrace.metadata.config.keys.BrokerAclKeys;
+import io.millrace.metadata.config.keys.GroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
@@ -16,8 +19,10 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiError;
 import org.apache.kafka.common.resource.Resource;
 import org.apache.kafka.common.resource.ResourceType;
+import org.jspecify.annotations.Nullable;
 
 /** Access rules of requests for configurations. Those of brokers belong to the cluster. */
 final class ConfigRules {
@@ -46,10 +51,47 @@ final class ConfigRules {
     }
 
     /** Only super users change super users. Otherwise the permission to change configurations would include all others. */
-    private static Errors alterError(Caller caller, byte type, String name, Stream<String> keys) {
-        return type == ConfigResource.Type.BROKER.id() && keys.anyMatch(BrokerAclKeys.SUPER_USERS::equals)
+    private static ApiError alterError(Caller caller, byte type, String name, List<Change> changes) {
+        Errors error = type == ConfigResource.Type.BROKER.id()
+                        && changes.stream().anyMatch(change -> BrokerAclKeys.SUPER_USERS.equals(change.key()))
                 ? Errors.CLUSTER_AUTHORIZATION_FAILED
                 : error(caller, AclOperation.ALTER_CONFIGS, type, name);
+        return error == Errors.NONE && type == ConfigResource.Type.GROUP.id()
+                ? deadLetterError(caller, name, changes)
+                : new ApiError(error, error.message());
+    }
+
+    /** @param value empty if the key is deleted */
+    private record Change(String key, String value) {
+        static Change of(String key, @Nullable String value) {
+            return new Change(key, value == null ? "" : value.strip());
+        }
+    }
+
+    /** The broker writes dead letters with its own rights. So a user who directs them must be able to get the group's records, and to write them there. */
+    private static ApiError deadLetterError(Caller caller, String group, List<Change> changes) {
+        Map<String, String> present = caller.image().configs(new ConfigResource(ConfigResource.Type.GROUP, group));
+        String before = present.getOrDefault(GroupConfigs.DEAD_LETTER_TOPIC, "").strip();
+        boolean startsCopies = !Boolean.parseBoolean(present.get(GroupConfigs.DEAD_LETTER_COPY))
+                && values(changes, GroupConfigs.DEAD_LETTER_COPY).stream().anyMatch(Boolean::parseBoolean);
+        List<String> named = values(changes, GroupConfigs.DEAD_LETTER_TOPIC);
+        for (String topic : named.isEmpty() ? List.of(before) : named) {
+            if (topic.isEmpty() || (topic.equals(before) && !startsCopies)) {
+                continue;
+            }
+            String message = caller.access().principal()
+                    + " needs READ on the group and WRITE on its dead-letter topic to send dead letters there.";
+            if (!caller.permitsGroup(AclOperation.READ, group)) {
+                return new ApiError(Errors.GROUP_AUTHORIZATION_FAILED, message);
+            } else if (!caller.permitsTopic(AclOperation.WRITE, topic)) {
+                return new ApiError(Errors.TOPIC_AUTHORIZATION_FAILED, message);
+            }
+        }
+        return ApiError.NONE;
+    }
+
+    private static List<String> values(List<Change> changes, String key) {
+        return changes.stream().filter(change -> key.equals(change.key())).map(Change::value).toList();
     }
 
     private static Restriction<DescribeConfigsResponseData> describe(
@@ -80,19 +122,19 @@ final class ConfigRules {
     private static Restriction<AlterConfigsResponseData> alter(Caller caller, AlterConfigsRequestData request) {
         List<AlterConfigsResponseData.AlterConfigsResourceResponse> refused = new ArrayList<>();
         request.resources().removeIf(resource -> {
-            Errors error = alterError(
+            ApiError error = alterError(
                     caller,
                     resource.resourceType(),
                     resource.resourceName(),
-                    resource.configs().stream().map(AlterableConfig::name));
-            if (error != Errors.NONE) {
+                    resource.configs().stream().map(each -> Change.of(each.name(), each.value())).toList());
+            if (error.isFailure()) {
                 refused.add(new AlterConfigsResponseData.AlterConfigsResourceResponse()
                         .setResourceType(resource.resourceType())
                         .setResourceName(resource.resourceName())
-                        .setErrorCode(error.code())
+                        .setErrorCode(error.error().code())
                         .setErrorMessage(error.message()));
             }
-            return error != Errors.NONE;
+            return error.isFailure();
         });
         return Restriction.complete(response -> {
             refused.addAll(response.responses());
@@ -104,19 +146,21 @@ final class ConfigRules {
             Caller caller, IncrementalAlterConfigsRequestData request) {
         List<IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse> refused = new ArrayList<>();
         request.resources().removeIf(resource -> {
-            Errors error = alterError(
+            ApiError error = alterError(
                     caller,
                     resource.resourceType(),
                     resource.resourceName(),
-                    resource.configs().stream().map(IncrementalAlterConfigsRequestData.AlterableConfig::name));
-            if (error != Errors.NONE) {
+                    resource.configs().stream()
+                            .map(each -> Change.of(each.name(), each.configOperation() == OpType.DELETE.id() ? null : each.value()))
+                            .toList());
+            if (error.isFailure()) {
                 refused.add(new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()
                         .setResourceType(resource.resourceType())
                         .setResourceName(resource.resourceName())
-                        .setErrorCode(error.code())
+                        .setErrorCode(error.error().code())
                         .setErrorMessage(error.message()));
             }
-            return error != Errors.NONE;
+            return error.isFailure();
         });
         return Restriction.complete(response -> {
             refused.addAll(response.responses());

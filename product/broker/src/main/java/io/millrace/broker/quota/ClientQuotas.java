@@ -135,7 +135,7 @@ public final class ClientQuotas implements MetadataLog.ImageListener {
         long wait = 0;
         if (key == ApiKeys.PRODUCE) {
             wait = use(client.produce(), requestBytes);
-        } else if (key == ApiKeys.FETCH) {
+        } else if (key == ApiKeys.FETCH || key == ApiKeys.SHARE_FETCH) {
             wait = use(client.fetch(), responseBytes);
         }
         return Math.max(wait, chargeTime(client, handlerNanos));

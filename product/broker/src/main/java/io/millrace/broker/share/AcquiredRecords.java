@@ -12,10 +12,13 @@ import org.apache.kafka.common.record.internal.BaseRecords;
  * @param records batches, which can contain other records, too. The caller sends them, or calls {@link #release}
  * @param mayBeSent completes with false if the member must not get the records after all. With key order, it waits until the locks and
  *     all earlier acknowledgements are stored
+ * @param isDownloading whether there are no records only because the next ones are being downloaded from tiered storage
  */
-public record AcquiredRecords(BaseRecords records, List<AcquiredRange> ranges, CompletableFuture<Boolean> mayBeSent) {
+public record AcquiredRecords(BaseRecords records, List<AcquiredRange> ranges, CompletableFuture<Boolean> mayBeSent, boolean isDownloading) {
     static final AcquiredRecords NONE =
-            new AcquiredRecords(LogSlice.empty(), List.of(), CompletableFuture.completedFuture(true));
+            new AcquiredRecords(LogSlice.empty(), List.of(), CompletableFuture.completedFuture(true), false);
+    static final AcquiredRecords DOWNLOADING =
+            new AcquiredRecords(LogSlice.empty(), List.of(), CompletableFuture.completedFuture(true), true);
 
     /** Releases the file of records that are not sent. */
     public void release() {

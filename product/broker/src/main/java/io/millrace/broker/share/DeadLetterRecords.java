@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.apache.kafka.common.InvalidRecordException;
@@ -37,9 +38,12 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
  * original record, the group, and why it was given up (KIP-1191). A record whose contents cannot be copied gets a letter
  * without them. Reads from disk, and waits for memory.
  */
-record DeadLetterRecords(String groupId, String topic, Partition partition, TieredReads reads, DeadLetters letters) {
+record DeadLetterRecords(String groupId, String topic, Partition partition, TieredReads reads, DeadLetters letters, Map<Long, String> reasons) {
     /** Says why a letter lacks key, value and headers of its record. */
     private static final String OMITTED_HEADER = "millrace.copy.omitted";
+
+    /** Has the reason that the worker has given. */
+    private static final String REASON_HEADER = "millrace.dlq.reason";
 
     private static final int CHECK_BYTES = 32 << 10;
 
@@ -136,6 +140,7 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, Tier
     private Letter letter(Record original) {
         List<Header> context = context(original.offset());
         Stream<Header> own = Stream.of(original.headers())
+                .filter(header -> !header.key().equals(REASON_HEADER))
                 .filter(header ->
                         context.stream().noneMatch(added -> added.key().equals(header.key())));
         return new Letter(
@@ -146,7 +151,7 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, Tier
     }
 
     private List<Header> context(long offset) {
-        return new ArrayList<>(List.of(
+        List<Header> headers = new ArrayList<>(List.of(
                 header("topic", topic),
                 header("partition", Integer.toString(partition.id().partition())),
                 header("offset", Long.toString(offset)),
@@ -160,6 +165,11 @@ record DeadLetterRecords(String groupId, String topic, Partition partition, Tier
                 new RecordHeader(
                         DeadLetterSettings.TOPIC_ID_HEADER,
                         partition.id().topicId().toString().getBytes(UTF_8))));
+        String reason = reasons.get(offset);
+        if (reason != null) {
+            headers.add(new RecordHeader(REASON_HEADER, reason.getBytes(UTF_8)));
+        }
+        return headers;
     }
 
     private static Header header(String name, String value) {

@@ -11,6 +11,7 @@ import io.millrace.remote.read.RemoteUnavailableException;
 import io.millrace.replication.partition.Partition;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -28,10 +29,11 @@ import org.slf4j.LoggerFactory;
  * stay unfinished. If the topic cannot be used, or refuses even a letter without contents, they are dropped with a warning and
  * counted, so that the group can go on. Blocks.
  *
+ * @param reasons those that workers have given, by offset
  * @param finished receives the records that need no further attempt
  */
 record DeadLetterWriter(
-        ShareEnvironment environment, SharePartitionKey key, Partition source, Consumer<DeadLetters> finished) {
+        ShareEnvironment environment, SharePartitionKey key, Partition source, Map<Long, String> reasons, Consumer<DeadLetters> finished) {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
     private static final int TIMEOUT_MS = 30_000;
     /** An encoded letter is outside the budget of records while it is sent, because the receiver needs that budget, too. */
@@ -116,7 +118,7 @@ record DeadLetterWriter(
                 .topicNames()
                 .getOrDefault(key.topicId(), key.topicId().toString());
         DeadLetterRecords records =
-                new DeadLetterRecords(key.groupId(), sourceTopic, source, environment.reads(), letters);
+                new DeadLetterRecords(key.groupId(), sourceTopic, source, environment.reads(), letters, reasons);
         int bytesMax = Math.min(BATCH_BYTES_MAX, environment.maxMessageBytes().applyAsInt(topic));
         Lock lock = bytesMax > LARGE_BATCH_BYTES ? LARGE_BATCHES : new ReentrantLock();
         for (long offset = letters.firstOffset(); offset <= letters.lastOffset(); ) {

@@ -16,10 +16,12 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ public final class SharePartition {
     private final ExpiryTimer expiry;
     private final ShareReader reader;
     private final WaitingMemory memory;
+    private final FailureReasons reasons = new FailureReasons();
     private final WaitingFetches waiters;
     private final AtomicLong failedRedriveEpoch;
     /** Completes when the state is loaded, or this object is closed. */
@@ -139,8 +142,9 @@ public final class SharePartition {
      * Locks records for a member. Empty if there are none now, or before the state is loaded.
      *
      * @param isExact whether {@code recordsMax} may split a batch, instead of being exceeded
+     * @param hasOthers whether the response has records of other partitions. Then a last delivery waits for another one
      */
-    public AcquiredRecords acquire(String memberId, int bytesMax, int recordsMax, boolean isExact) {
+    public AcquiredRecords acquire(String memberId, int bytesMax, int recordsMax, boolean isExact, boolean hasOthers) {
         ShareReader.Locked locked;
         CompletableFuture<Boolean> mayBeSent;
         synchronized (lock) {
@@ -153,6 +157,9 @@ public final class SharePartition {
             }
             onUnused = null;
             ShareGroupSettings settings = configure(current);
+            if (hasOthers && current.startsWithLastDelivery()) {
+                return AcquiredRecords.NONE;
+            }
             Timestamps now = environment.clock().get();
             locked = reader.acquire(
                     current,
@@ -161,7 +168,7 @@ public final class SharePartition {
                     read -> current.acquire(memberId, read, recordsMax, isExact, now));
             changed(current);
             if (locked == null) {
-                return AcquiredRecords.NONE;
+                return reader.isDownloading(current) ? AcquiredRecords.DOWNLOADING : AcquiredRecords.NONE;
             }
             long deadlineMs = now.steadyMs() + settings.limits().lockMs();
             expiry.runBy(deadlineMs);
@@ -171,7 +178,7 @@ public final class SharePartition {
                     ? writer.write().thenApply(error -> error == Errors.NONE && environment.nowMs() < deadlineMs)
                     : CompletableFuture.completedFuture(true);
         }
-        return new AcquiredRecords(TrimmedBatches.of(locked.batches(), locked.ranges()), locked.ranges(), mayBeSent);
+        return new AcquiredRecords(TrimmedBatches.of(locked.batches(), locked.ranges()), locked.ranges(), mayBeSent, false);
     }
 
     /** Applies the present settings of the group, and returns them. */
@@ -184,7 +191,7 @@ public final class SharePartition {
     /** Lets the timer, the memory budget and waiting fetches follow a change of the deliveries. */
     private void changed(ShareDeliveries current) {
         expiry.runBy(current.nextDueMs());
-        memory.count(current.waitingBytes());
+        memory.count(current.waitingBytes() + reasons.heapBytes());
         wakeOrWatch();
     }
 
@@ -222,6 +229,11 @@ public final class SharePartition {
      * @return errors as in {@link ShareDeliveries#acknowledge}, or of the write
      */
     public CompletableFuture<Errors> acknowledge(String memberId, List<Acknowledgement> acknowledgements) {
+        return acknowledge(memberId, acknowledgements, _ -> {});
+    }
+
+    private CompletableFuture<Errors> acknowledge(
+            String memberId, List<Acknowledgement> acknowledgements, Consumer<ShareDeliveries> onApplied) {
         synchronized (lock) {
             ShareDeliveries current = deliveries;
             if (closed || current == null) {
@@ -241,6 +253,7 @@ public final class SharePartition {
             if (isRenewal) {
                 current.nextDeadlineMs().ifPresent(expiry::runBy);
             }
+            onApplied.accept(current);
             return store(current).thenApply(SharePartition::toClient);
         }
     }
@@ -279,15 +292,23 @@ public final class SharePartition {
         }
     }
 
-    /** Acknowledges a record, or with {@link Acknowledgement#UNDO} takes it back. Unlike {@link #acknowledge}, it fails for finished records. */
-    public CompletableFuture<Errors> settle(String memberId, long offset, byte type) {
+    /**
+     * Acknowledges a record, or with {@link Acknowledgement#UNDO} takes it back. Unlike {@link #acknowledge}, it fails for finished records.
+     *
+     * @param reason for the dead letter, if the record is given up now. May be empty
+     */
+    public CompletableFuture<Errors> settle(String memberId, long offset, byte type, String reason) {
         synchronized (lock) {
             ShareDeliveries current = deliveries;
             if (closed || current == null || !current.owns(memberId, offset, offset)) {
                 return CompletableFuture.completedFuture(Errors.INVALID_RECORD_STATE);
             }
             if (type != Acknowledgement.UNDO) {
-                return acknowledge(memberId, List.of(new Acknowledgement(offset, offset, List.of(type))));
+                return acknowledge(memberId, List.of(new Acknowledgement(offset, offset, List.of(type))), applied -> {
+                    if (applied.needsDeadLetter(offset) && memory.hasRoom()) {
+                        reasons.put(offset, reason);
+                    }
+                });
             }
             current.undo(offset);
             return store(current);
@@ -325,14 +346,17 @@ public final class SharePartition {
             return;
         }
         writingDeadLetters = true;
+        Map<Long, String> known = reasons.copy();
         environment.deadLetterWriters().execute(() -> {
             List<DeadLetters> finished = new ArrayList<>();
-            boolean isComplete = new DeadLetterWriter(environment, key, partition, finished::add).write(letters);
+            boolean isComplete = new DeadLetterWriter(environment, key, partition, known, finished::add).write(letters);
             synchronized (lock) {
                 if (!closed && !finished.isEmpty()) {
-                    Objects.requireNonNull(deliveries).deadLettersWritten(finished);
+                    ShareDeliveries present = Objects.requireNonNull(deliveries);
+                    present.deadLettersWritten(finished);
+                    finished.forEach(reasons::remove);
                     var _ = writer.write();
-                    wakeOrWatch();
+                    changed(present);
                 }
                 if (isComplete) {
                     deadLetterRetryMs = 0;

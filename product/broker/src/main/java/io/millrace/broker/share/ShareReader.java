@@ -53,6 +53,10 @@ final class ShareReader {
         return isReadable(deliveries.nextOffset(), limit) && deliveries.hasDeliverable(limit.offset());
     }
 
+    boolean isDownloading(ShareDeliveries deliveries) {
+        return deliveries.nextOffset() == downloadingOffset;
+    }
+
     private boolean isReadable(long offset, LogPosition limit) {
         return offset != downloadingOffset && (offset < emptyFrom || limit.offset() > emptyBefore);
     }

@@ -72,6 +72,11 @@ final class TopicUndeleteCommand extends AdminCommand {
         if (id == null && candidates.size() > 1) {
             warn("Earlier topics of that name can be restored too. List them with: millrace topic deleted " + topic);
         }
+        if (!name.equals(topic)) {
+            warn("Share groups do not know the topic under its new name. One that reads " + name
+                    + " starts at its share.auto.offset.reset, and can get accepted jobs again."
+                    + " Choose its start with: millrace group reset GROUP --topic " + name);
+        }
         warnOfPartitionsWithoutLeader(admin, name);
     }
 

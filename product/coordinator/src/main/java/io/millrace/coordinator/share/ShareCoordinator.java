@@ -65,7 +65,7 @@ public final class ShareCoordinator extends ShardedCoordinator implements ShareS
                 replyHandle -> new ShareStateCommand.Serve(request, replyHandle));
     }
 
-    /** Deletes the state of topics that the cluster image no longer has. */
+    /** Deletes the state of topics that are deleted for good. */
     public void onTopicsDeleted() {
         runtime.executeOnAll(new ShareStateCommand.DeleteUnknownTopics());
     }

@@ -172,7 +172,7 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
         ClusterImage now = image.get();
         return states.entries().stream()
                 .map(Map.Entry::getKey)
-                .filter(partition -> now.topic(partition.topicId()).isEmpty() && !now.isUnknown(partition.topicId()))
+                .filter(partition -> !now.existsOrCanReturn(partition.topicId()))
                 .<ShareStateRecord>map(partition -> new ShareStateRecord.Snapshot(partition, null))
                 .toList();
     }

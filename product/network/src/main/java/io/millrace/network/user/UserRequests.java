@@ -24,6 +24,7 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.ProduceResponseData;
+import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.resource.ResourceType;
@@ -175,7 +176,7 @@ public final class UserRequests implements BrokerRequests {
         }
         return switch (key) {
             case PRODUCE -> user.limits().produce();
-            case FETCH -> user.limits().fetch();
+            case FETCH, SHARE_FETCH -> user.limits().fetch();
             default -> null;
         };
     }
@@ -184,6 +185,7 @@ public final class UserRequests implements BrokerRequests {
         return switch (response) {
             case ProduceResponseData produced -> produced.throttleTimeMs();
             case FetchResponseData fetched -> fetched.throttleTimeMs();
+            case ShareFetchResponseData fetched -> fetched.throttleTimeMs();
             default -> 0;
         };
     }

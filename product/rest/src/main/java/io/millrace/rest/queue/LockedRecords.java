@@ -15,13 +15,20 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** The records of one partition that a fetch has locked. Tracks which of them are in the response for the worker. For one thread at a time. */
 final class LockedRecords {
+    /** With all its copies, such a record takes almost the half of the heap that one batch may have. */
+    private static final long JOB_BYTES_MAX = Runtime.getRuntime().maxMemory() / 23;
+    /** The length in front of a record, which only some of its sizes include. */
+    private static final int LENGTH_BYTES_MAX = 5;
+
     private final Uuid topicId;
     private final int partition;
     private final Uuid delivery;
@@ -30,6 +37,9 @@ final class LockedRecords {
     private final NavigableMap<Long, Integer> attempts = new TreeMap<>();
 
     private final Set<Long> added = new HashSet<>();
+    private final Set<Long> postponed = new HashSet<>();
+    private final Set<Long> unreadable = new HashSet<>();
+    private String problem = "";
     private long unreadFrom;
 
     LockedRecords(Uuid topicId, Uuid delivery, PartitionData data) {
@@ -42,7 +52,7 @@ final class LockedRecords {
     }
 
     /** Adds records to a response while it has room. */
-    void addTo(RecordArray response, PartitionData data, RecordPrinter printer) throws IOException {
+    void addTo(ReceivedJobs response, PartitionData data) throws IOException {
         if (attempts.isEmpty() || response.room() == 0 || !(data.records() instanceof MemoryRecords records)) {
             return;
         }
@@ -50,37 +60,75 @@ final class LockedRecords {
                 partition, attempts.firstKey(), attempts.lastKey() + 1, new FetchedBatches.Visitor() {
                     @Override
                     public boolean visit(int index, Record entry) {
-                        Integer attempt = attempts.get(entry.offset());
-                        if (attempt != null) {
-                            response.add(printer.json(
-                                    RecordFields.of(index, entry),
-                                    ImmutableMap.of(
-                                            "attempt",
-                                            attempt,
-                                            "receipt",
-                                            receipt(entry.offset()).text())));
-                            added.add(entry.offset());
-                        }
+                        offer(entry, response);
                         return response.room() > 0;
                     }
 
                     @Override
                     public long heapBytes(long recordBytes, long headerBytes) {
-                        return printer.heapBytes(recordBytes, headerBytes);
+                        return recordBytes > JOB_BYTES_MAX + LENGTH_BYTES_MAX ? 0 : response.heapBytes(recordBytes, headerBytes);
                     }
                 });
-        batches.read(records.buffer(), List.of(), (offset, _) -> {
-            throw new IOException("The leader has sent only a part of the batch at offset " + offset);
-        });
+        try {
+            batches.read(records.buffer(), List.of(), (offset, _) -> {
+                throw new IOException("The leader has sent only a part of the batch at offset " + offset);
+            });
+        } catch (IOException e) {
+            if (!(e.getCause() instanceof KafkaException)) {
+                throw e; // such as damage, which the broker repairs
+            }
+            failBatch(records, batches.nextOffset(), String.valueOf(e.getMessage()));
+        }
         unreadFrom = batches.nextOffset();
     }
 
-    /** Finishes the offsets whose records compaction has removed, and gives back the records that are not in the response. */
+    private void offer(Record entry, ReceivedJobs response) {
+        long offset = entry.offset();
+        Integer attempt = attempts.get(offset);
+        if (attempt == null) {
+            return;
+        }
+        if (entry.sizeInBytes() > JOB_BYTES_MAX) {
+            unreadable.add(offset);
+            problem = "The record has " + entry.sizeInBytes() + " bytes, and a job over HTTP may have " + JOB_BYTES_MAX
+                    + ". Raise the heap of the brokers, or use a Kafka client.";
+        } else if (response.add(RecordFields.of(partition, entry), attempt, receipt(offset))) {
+            added.add(offset);
+        } else {
+            postponed.add(offset);
+        }
+    }
+
+    private void failBatch(MemoryRecords records, long from, String reason) {
+        problem = reason;
+        for (RecordBatch batch : records.batches()) {
+            if (batch.lastOffset() >= from) {
+                unreadable.addAll(attempts.subMap(from, true, batch.lastOffset(), true).keySet());
+                return;
+            }
+        }
+    }
+
+    /** Says why records cannot be sent over HTTP; empty if all can. */
+    String problem() {
+        return problem;
+    }
+
+    /**
+     * Settles the records that are not in the response. One that cannot be sent has used an attempt, so it does not block its partition.
+     * An offset whose record compaction has removed is finished, and the others are given back.
+     */
     Stream<Settlement> leftOut() {
         return attempts.keySet().stream()
                 .filter(offset -> !added.contains(offset))
-                .map(offset ->
-                        receipt(offset).settlement(offset < unreadFrom ? Acknowledgement.GAP : Acknowledgement.UNDO));
+                .map(offset -> receipt(offset).settlement(acknowledgement(offset)));
+    }
+
+    private byte acknowledgement(long offset) {
+        if (unreadable.contains(offset)) {
+            return Acknowledgement.RELEASE;
+        }
+        return offset < unreadFrom && !postponed.contains(offset) ? Acknowledgement.GAP : Acknowledgement.UNDO;
     }
 
     /** Gives back the records of a response that is not sent. */

@@ -44,7 +44,7 @@ public final class QueueRoutes {
                 Sets.union(Set.of("topic", "wait", "limit"), RecordPrinter.PARAMETERS),
                 call -> receive(call, pool, memberships)));
         ACTIONS.forEach((name, type) -> routes.add(new RestRoute(
-                "POST", PATH + name, Set.of("receipt"), call -> new SettleRequest(call, memberships, type).start())));
+                "POST", PATH + name, SettleRequest.parameters(type), call -> new SettleRequest(call, memberships, type).start())));
         return routes;
     }
 

@@ -1,10 +1,13 @@
 package io.millrace.rest.queue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.google.common.util.concurrent.RateLimiter;
+import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.share.SettleRecordsOperation;
 import io.millrace.broker.api.share.SettleRecordsOperation.Settlement;
 import io.millrace.broker.lag.Await;
 import io.millrace.http.HttpAnswer;
+import io.millrace.network.user.ThrottledException;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.poll.PollSteps;
@@ -17,11 +20,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.resource.ResourceType;
 import org.slf4j.Logger;
@@ -32,6 +37,7 @@ final class ReceiveRequest implements PollSteps.Task {
     static final int LIMIT_MAX = 500;
 
     private static final Logger LOG = LoggerFactory.getLogger(ReceiveRequest.class);
+    private static final RateLimiter WARNINGS = RateLimiter.create(0.1);
 
     /** Once it has records, whose locks run out, it waits only this long for those of a further leader. */
     private static final long FURTHER_LEADER_MS = 1_000;
@@ -41,8 +47,8 @@ final class ReceiveRequest implements PollSteps.Task {
     private final String group;
     private final String topic;
     private final long waitMs;
-    private final RecordPrinter printer;
     private final RecordArray records;
+    private final ReceivedJobs jobs;
     private final List<Runnable> ifUnsent = new ArrayList<>();
     private final CompletableFuture<HttpAnswer> answer = new CompletableFuture<>();
     private final PollSteps steps;
@@ -57,9 +63,10 @@ final class ReceiveRequest implements PollSteps.Task {
                 .text("topic")
                 .orElseThrow(() -> new RestException(400, "Name the topic with the jobs: receive?topic=NAME"));
         this.waitMs = PollSteps.waitMs(call.query());
-        this.printer = new RecordPrinter(topic, call.query(), call::registry);
+        var printer = new RecordPrinter(topic, call.query(), call::registry);
         this.records = new RecordArray(
                 call.query().number("limit", 1, LIMIT_MAX).orElse(1L).intValue());
+        this.jobs = new ReceivedJobs(records, printer, call.sources().settings().attempts().of(call.image(), group));
         this.steps = new PollSteps(call, pool, this);
     }
 
@@ -103,7 +110,7 @@ final class ReceiveRequest implements PollSteps.Task {
         Optional<IOException> problem = Optional.empty();
         for (List<Integer> partitions : queue.byLeader(ready)) {
             try {
-                if (records.room() > 0 && !steps.isAbandoned()) {
+                if (jobs.room() > 0 && !steps.isAbandoned()) {
                     fetchFromLeader(queue, partitions);
                 }
             } catch (IOException e) {
@@ -112,7 +119,7 @@ final class ReceiveRequest implements PollSteps.Task {
                 problem = Optional.of(RecordPrinter.retriable(e));
             }
         }
-        return problem.map(e -> new RestException(
+        return problem.map(e -> e instanceof ThrottledException ? RestException.of(e) : new RestException(
                 503,
                 "Cannot receive from all partitions of " + topic + ": " + e.getMessage()
                         + ". If that lasts, see 'millrace doctor'"));
@@ -121,8 +128,9 @@ final class ReceiveRequest implements PollSteps.Task {
     private void fetchFromLeader(QueueTopic queue, List<Integer> partitions) throws IOException {
         int leader = queue.leader(partitions.getFirst());
         steps.requireResponsive(leader);
+        call.requests().requireByteQuota(ApiKeys.SHARE_FETCH, leader);
         Uuid delivery = Uuid.randomUuid();
-        var fetch = queue.fetch(partitions, delivery, records.room());
+        var fetch = queue.fetch(partitions, delivery, jobs.room());
         var locks = fetch.thenApply(response -> QueueTopic.partitions(response).stream()
                 .map(data -> new LockedRecords(queue.topic().id(), delivery, data))
                 .toList());
@@ -132,35 +140,54 @@ final class ReceiveRequest implements PollSteps.Task {
                     : Await.response(locks.copy().orTimeout(FURTHER_LEADER_MS, TimeUnit.MILLISECONDS));
             ShareFetchResponseData response = fetch.join();
             List<PartitionData> fetched = QueueTopic.partitions(response);
-            ifUnsent.add(() -> settle(
-                    leader, locked.stream().flatMap(LockedRecords::unsent).toList()));
+            ifUnsent.add(() -> {
+                var _ = settle(leader, locked.stream().flatMap(LockedRecords::unsent).toList(), "");
+            });
             lockMs = Math.max(lockMs, response.acquisitionLockTimeoutMs());
             for (int i = 0; i < locked.size(); i++) {
-                locked.get(i).addTo(records, fetched.get(i), printer);
+                locked.get(i).addTo(jobs, fetched.get(i));
                 foundGaps |= locked.get(i).leftOut().findAny().isPresent();
             }
-            if (QueueTopic.error(response) != Errors.NONE) {
-                throw new IOException("broker " + leader + " answers " + QueueTopic.error(response));
+            Errors error = QueueTopic.error(response);
+            if (error == Errors.OFFSET_NOT_AVAILABLE) {
+                throw new IOException("its jobs are still being downloaded from tiered storage");
+            } else if (error != Errors.NONE) {
+                throw new IOException("broker " + leader + " answers " + error);
             }
         } finally { // also for a response that comes too late
-            var _ = locks.thenAccept(locked -> settle(
-                    leader, locked.stream().flatMap(LockedRecords::leftOut).toList()));
+            boolean isAnswered = locks.state() == Future.State.SUCCESS;
+            var settled = locks.thenCompose(locked -> Futures.allOf(
+                    locked.stream().map(each -> settleLeftOut(leader, each)).toList()));
+            if (isAnswered) { // otherwise the worker's next request could miss the records that are given back
+                settled.completeOnTimeout(null, FURTHER_LEADER_MS, TimeUnit.MILLISECONDS).join();
+            }
         }
     }
 
-    private void settle(int leader, List<Settlement> settlements) {
-        if (!settlements.isEmpty()) {
-            var _ = call.requests()
-                    .call(SettleRecordsOperation.TYPE, new SettleRecordsOperation.Request(leader, group, settlements))
-                    .whenComplete((_, failure) -> {
-                        if (failure != null) {
-                            LOG.debug(
-                                    "Cannot give back records of the group {}. Their locks will expire",
-                                    group,
-                                    failure);
-                        }
-                    });
+    private CompletableFuture<Void> settleLeftOut(int leader, LockedRecords locked) {
+        if (!locked.problem().isEmpty() && WARNINGS.tryAcquire()) {
+            LOG.warn(
+                    "A job of group {} in topic {} has used an attempt without reaching a worker: {}",
+                    group,
+                    topic,
+                    locked.problem());
         }
+        return settle(leader, locked.leftOut().toList(), locked.problem());
+    }
+
+    /** The future does not fail. */
+    private CompletableFuture<Void> settle(int leader, List<Settlement> settlements, String reason) {
+        if (settlements.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return call.requests()
+                .call(SettleRecordsOperation.TYPE, new SettleRecordsOperation.Request(leader, group, settlements, reason))
+                .handle((_, failure) -> {
+                    if (failure != null) {
+                        LOG.debug("Cannot give back records of the group {}. Their locks will expire", group, failure);
+                    }
+                    return null;
+                });
     }
 
     @Override

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.share.SettleRecordsOperation;
+import io.millrace.broker.share.FailureReasons;
 import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.http.HttpAnswer;
 import io.millrace.metadata.ClusterImage;
@@ -37,28 +38,43 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
             .reader()
             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS, DeserializationFeature.FAIL_ON_READING_DUP_TREE_KEY);
 
+    /** @param reason for the dead letters of the records. May be empty */
+    private record Decision(List<Receipt> receipts, String reason) {}
+
+    static Set<String> parameters(byte type) {
+        return takesReason(type) ? Set.of("receipt", "reason") : Set.of("receipt");
+    }
+
+    /** A release gives a record up if it ends its last attempt. */
+    private static boolean takesReason(byte type) {
+        return type == Acknowledgement.REJECT || type == Acknowledgement.RELEASE;
+    }
+
     private String group() {
         return call.http().parameter("group");
     }
 
     CompletableFuture<HttpAnswer> start() {
         call.requests().require(AclOperation.READ, ResourceType.GROUP, group());
-        return call.http().wholeBody(BODY_BYTES_MAX).thenApply(this::receipts).thenCompose(receipts -> {
+        return call.http().wholeBody(BODY_BYTES_MAX).thenApply(this::decision).thenCompose(decision -> {
             ClusterImage image = call.image();
             boolean knowsAll =
-                    receipts.stream().allMatch(receipt -> topic(image, receipt).isPresent());
+                    decision.receipts().stream().allMatch(receipt -> topic(image, receipt).isPresent());
             return knowsAll
-                    ? settle(image, receipts)
-                    : call.sources().metadata().latest().thenCompose(latest -> settle(latest, receipts));
+                    ? settle(image, decision)
+                    : call.sources().metadata().latest().thenCompose(latest -> settle(latest, decision));
         });
     }
 
-    private List<Receipt> receipts(byte[] body) {
+    private Decision decision(byte[] body) {
         Set<String> texts = new LinkedHashSet<>(call.query().all("receipt"));
+        String reason = call.query().text("reason").orElse("");
         try {
             JsonNode json = JSON.readTree(body);
             JsonNode listed = json.path("receipts");
-            boolean hasOtherContent = json.isTextual() || json.size() > (listed.isArray() ? 1 : 0);
+            boolean hasReason = takesReason(type) && json.path("reason").isTextual();
+            boolean hasOtherContent = json.isTextual() || json.size() > (listed.isArray() ? 1 : 0) + (hasReason ? 1 : 0);
+            reason = hasReason ? json.path("reason").asText() : reason;
             listed.forEach(receipt -> texts.add(receipt.asText()));
             if (hasOtherContent || (texts.isEmpty() && !listed.isArray()) || texts.size() > ReceiveRequest.LIMIT_MAX) {
                 throw usage();
@@ -66,27 +82,30 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
         } catch (IOException _) {
             throw usage();
         }
-        return texts.stream()
+        List<Receipt> receipts = texts.stream()
                 .map(text -> Receipt.parse(text)
                         .orElseThrow(() -> new RestException(
                                 400,
                                 "The receipt '" + text
                                         + "' is invalid. Pass the field receipt of a received record unchanged")))
                 .toList();
+        return new Decision(receipts, FailureReasons.shortened(reason));
     }
 
-    private static RestException usage() {
+    private RestException usage() {
         return new RestException(
                 400,
                 "Name up to " + ReceiveRequest.LIMIT_MAX
-                        + " receipts, as ?receipt=... or in the body as {\"receipts\":[\"...\"]} without other fields");
+                        + " receipts, as ?receipt=... or in the body as {\"receipts\":[\"...\"]} without other fields"
+                        + (takesReason(type) ? " than the text \"reason\"" : ""));
     }
 
     private static Optional<TopicImage> topic(ClusterImage image, Receipt receipt) {
         return image.topic(receipt.topicId()).filter(topic -> topic.hasPartition(receipt.partition()));
     }
 
-    private CompletableFuture<HttpAnswer> settle(ClusterImage image, List<Receipt> receipts) {
+    private CompletableFuture<HttpAnswer> settle(ClusterImage image, Decision decision) {
+        List<Receipt> receipts = decision.receipts();
         Map<Receipt, RestException> failures = new ConcurrentHashMap<>();
         Map<Integer, List<Receipt>> byLeader = new HashMap<>();
         for (Receipt receipt : receipts) {
@@ -106,7 +125,7 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
                                     new RestException(409, "The topic of the receipt does not exist any more")));
         }
         return Futures.allOf(byLeader.entrySet().stream()
-                        .map(led -> settleAt(led.getKey(), led.getValue(), failures))
+                        .map(led -> settleAt(led.getKey(), led.getValue(), decision.reason(), failures))
                         .toList())
                 .thenApply(_ -> {
                     if (type == Acknowledgement.RENEW) { // a worker with a long job stays a member
@@ -119,11 +138,11 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
                 });
     }
 
-    private CompletableFuture<Void> settleAt(int leader, List<Receipt> receipts, Map<Receipt, RestException> failures) {
+    private CompletableFuture<Void> settleAt(int leader, List<Receipt> receipts, String reason, Map<Receipt, RestException> failures) {
         var request = new SettleRecordsOperation.Request(
                 leader,
                 group(),
-                receipts.stream().map(receipt -> receipt.settlement(type)).toList());
+                receipts.stream().map(receipt -> receipt.settlement(type)).toList(), reason);
         CompletableFuture<SettleRecordsOperation.Response> response = leader == PartitionImage.NO_LEADER
                 ? CompletableFuture.failedFuture(Errors.LEADER_NOT_AVAILABLE.exception())
                 : call.untilFenced(leader, call.requests().call(SettleRecordsOperation.TYPE, request));

@@ -149,6 +149,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
         long recordsLeft = request.maxRecords();
         int bytesLeft = bytesMax;
         int heapBytes = 0;
+        boolean hasLastDelivery = false;
         for (SharePartitionKey key :
                 isHttp() ? ShareFetchHandler.added(member.groupId(), request) : session.partitions()) {
             ShareRequests.Led led = shares.led(context.access(), key);
@@ -162,7 +163,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
             if (isHttp() && !sharePartition.isLoaded()) {
                 response.failed(key, Errors.COORDINATOR_LOAD_IN_PROGRESS);
             }
-            if (recordsLeft <= 0 || bytesLeft <= 0 || heapBytes >= HEAP_BYTES_MAX) {
+            if (recordsLeft <= 0 || bytesLeft <= 0 || heapBytes >= HEAP_BYTES_MAX || hasLastDelivery) {
                 continue;
             }
             AcquiredRecords acquired;
@@ -171,13 +172,16 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
                         member.memberId(),
                         Math.min(bytesLeft, PARTITION_BYTES_MAX),
                         (int) recordsLeft,
-                        request.shareAcquireMode() == RECORD_LIMIT_MODE);
+                        request.shareAcquireMode() == RECORD_LIMIT_MODE, !locked.isEmpty());
             } catch (CorruptRecordException damaged) {
                 response.failed(key, DamagedReads.error(partition, damaged));
                 partitions.removeLast(); // it would wake the fetch at once, for the same records
                 continue;
             }
-            if (!acquired.isEmpty()) {
+            if (isHttp() && acquired.isDownloading()) {
+                response.failed(key, Errors.OFFSET_NOT_AVAILABLE); // without an error, the queue would look empty
+            } else if (!acquired.isEmpty()) {
+                hasLastDelivery = isLastDelivery(acquired);
                 locked.put(key, acquired);
                 heapBytes += acquired.heapBytes();
                 recordsLeft -= acquired.count();
@@ -185,6 +189,13 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
             }
         }
         return recordsLeft < request.maxRecords();
+    }
+
+    private boolean isLastDelivery(AcquiredRecords acquired) {
+        return shares.partitions()
+                .settings(member.groupId())
+                .limits()
+                .comesAlone(acquired.ranges().getFirst().deliveryCount());
     }
 
     private void await(List<SharePartition> partitions) {

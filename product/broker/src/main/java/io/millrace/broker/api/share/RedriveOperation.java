@@ -5,6 +5,7 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
+import io.millrace.broker.share.LatestOffsets;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
 import io.millrace.coordinator.share.ShareStateRequest;
@@ -17,16 +18,18 @@ import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.RedriveCounts;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Makes the records that dead letters name available to their share group again. Runs on the leader of the records' partition. */
-public record RedriveOperation(ShareStateStore states, ShareRequests requests)
+public record RedriveOperation(ShareStateStore states, ShareRequests requests, LatestOffsets ends)
         implements Operation<RedriveOperation.Request, RedriveCounts> {
     public static final OperationType<Request, RedriveCounts> TYPE =
             OperationType.json("RedriveDeadLetters", Request.class, RedriveCounts.class);
@@ -59,6 +62,13 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests)
     public void authorize(OperationContext context, Request request) {
         context.requireOnGroup(AclOperation.READ, request.group());
         context.requireOnTopic(AclOperation.READ, request.source().topic());
+        if (!letterTopic(request).isEmpty()) {
+            context.requireOnTopic(AclOperation.READ, letterTopic(request));
+        }
+    }
+
+    private String letterTopic(Request request) {
+        return requests.partitions().settings(request.group()).deadLetters().topic();
     }
 
     @Override
@@ -87,6 +97,7 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests)
                 request.letters().stream().map(Letter::recordOffset).collect(Collectors.toCollection(TreeSet::new)));
         var redrive = new Redrive(
                 letterTopicId(request), request.letterPartition(), request.letters(), existing, request.dryRun());
+        requireWritten(request);
         ShareStateResult stored =
                 states.submit(new ShareStateRequest.Summarize(key)).join();
         stored.error().maybeThrow();
@@ -95,6 +106,16 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests)
                     "The group has no offset in this partition. Start a worker first.");
         }
         return requests.redrive(key, log.partition(), redrive);
+    }
+
+    /** A position behind the end of the dead-letter topic would make later redrives skip the letters up to it. */
+    private void requireWritten(Request request) {
+        var id = new TopicPartition(letterTopic(request), request.letterPartition());
+        LatestOffsets.Latest end = Objects.requireNonNull(ends.of(List.of(id)).join().get(id));
+        end.error().maybeThrow();
+        if (request.letters().stream().anyMatch(letter -> letter.offset() >= end.offset())) {
+            throw Errors.INVALID_REQUEST.exception("The request names a letter that " + id + " does not have.");
+        }
     }
 
     private boolean exists(Source source) {
@@ -109,10 +130,7 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests)
     private Uuid letterTopicId(Request request) {
         return requests.image()
                 .get()
-                .topic(requests.partitions()
-                        .settings(request.group())
-                        .deadLetters()
-                        .topic())
+                .topic(letterTopic(request))
                 .filter(topic -> topic.id().toString().equals(request.letterTopicId())
                         && topic.hasPartition(request.letterPartition()))
                 .orElseThrow(() -> Errors.INVALID_REQUEST.exception("The group has another dead-letter topic now."))

@@ -29,7 +29,8 @@ public record SettleRecordsOperation(ShareRequests shares)
      */
     public record Settlement(String topicId, int partition, long offset, String delivery, int type) {}
 
-    public record Request(int leader, String group, List<Settlement> settlements) {}
+    /** @param reason for the dead letters of the records that are given up. May be empty */
+    public record Request(int leader, String group, List<Settlement> settlements, String reason) {}
 
     /** @param errors in the order of the request */
     public record Response(List<Errors> errors) {}
@@ -62,19 +63,19 @@ public record SettleRecordsOperation(ShareRequests shares)
     @Override
     public CompletableFuture<Response> run(OperationContext context, Request request) {
         return Futures.collect(request.settlements().stream()
-                        .map(each -> settle(context, request.group(), each))
+                        .map(each -> settle(context, request, each))
                         .toList())
                 .thenApply(Response::new);
     }
 
-    private CompletableFuture<Errors> settle(OperationContext context, String group, Settlement each) {
-        var key = new SharePartitionKey(group, Uuid.fromString(each.topicId()), each.partition());
+    private CompletableFuture<Errors> settle(OperationContext context, Request request, Settlement each) {
+        var key = new SharePartitionKey(request.group(), Uuid.fromString(each.topicId()), each.partition());
         Errors error = shares.led(context.access(), key).error();
         SharePartition partition = shares.partitions().find(key);
 
         if (error != Errors.NONE || partition == null) {
             return CompletableFuture.completedFuture(error == Errors.NONE ? Errors.INVALID_RECORD_STATE : error);
         }
-        return partition.settle(HttpMembers.id(each.delivery()), each.offset(), (byte) each.type());
+        return partition.settle(HttpMembers.id(each.delivery()), each.offset(), (byte) each.type(), request.reason());
     }
 }

@@ -58,7 +58,7 @@ public record ShareFetchHandler(ShareRequests shares, int responseBytesMax)
                 shares,
                 new Member(groupId, request.memberId()),
                 session,
-                Math.min(responseBytesMax, request.maxBytes()));
+                Math.min(Math.min(responseBytesMax, request.maxBytes()), Math.max(1, context.fetchBytesMax())));
         fetch.start();
         return fetch;
     }

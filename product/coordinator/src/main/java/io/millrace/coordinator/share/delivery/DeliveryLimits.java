@@ -13,4 +13,9 @@ public record DeliveryLimits(int deliveriesMax, int recordsMax, int lockMs, bool
     public DeliveryLimits(int deliveriesMax, int recordsMax, int lockMs, boolean hasDeadLetters) {
         this(deliveriesMax, recordsMax, lockMs, hasDeadLetters, WaitPolicy.NONE);
     }
+
+    /** Whether a delivery is the last one, and has no other record. As in Kafka, a second delivery is never smaller. */
+    public boolean comesAlone(int deliveryCount) {
+        return deliveryCount >= deliveriesMax && deliveryCount > Selection.FULL_DELIVERIES_MIN;
+    }
 }

@@ -15,7 +15,7 @@ import java.util.Set;
  * delivery has no other record. With a limit of two deliveries, neither is smaller.
  */
 final class Selection {
-    private static final int FULL_DELIVERIES_MIN = 2;
+    static final int FULL_DELIVERIES_MIN = 2;
 
     private final DeliveryWindow window;
     private final int deliveriesMax;

@@ -108,6 +108,11 @@ public final class ShareDeliveries {
         return window.locked() < limits.recordsMax() && isReadable(nextOffset(), logEndOffset);
     }
 
+    /** Whether the next record has one delivery left, which must come without other records. */
+    public boolean startsWithLastDelivery() {
+        return window.at(nextOffset()) instanceof Available available && limits.comesAlone(available.count() + 1);
+    }
+
     private boolean isReadable(long offset, long logEndOffset) {
         return offset < logEndOffset && (offset < window.endOffset() || room() > 0);
     }
@@ -327,6 +332,11 @@ public final class ShareDeliveries {
         window.set(offset, offset, DeliveryWindow.NEW);
         waits.examineLater(offset, offset);
         return true;
+    }
+
+    /** Whether a record is given up, and not in the dead-letter topic yet. */
+    public boolean needsDeadLetter(long offset) {
+        return window.at(offset) instanceof Undeliverable;
     }
 
     /** The records to write to the dead-letter topic. */

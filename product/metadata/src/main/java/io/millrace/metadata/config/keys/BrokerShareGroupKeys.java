@@ -64,7 +64,7 @@ public final class BrokerShareGroupKeys {
                         .doc("Time in milliseconds that a member of a share group has for a record before other"
                                 + " members can get it. Raise it if processing takes longer."),
                 limit("group.share.min.record.lock.duration.ms", "15000", ValidValues.between(1000, 30000)),
-                limit("group.share.max.record.lock.duration.ms", "60000", ValidValues.between(30000, 3600000)),
+                limit("group.share.max.record.lock.duration.ms", "3600000", ValidValues.between(30000, 3600000)),
                 broker("group.share.partition.max.record.locks", INT, "2000", ValidValues.between(100, 10000))
                         .doc("Maximum number of records of a partition that the members of a share group can have at"
                                 + " a time. Raise it for groups with many members on few partitions."),

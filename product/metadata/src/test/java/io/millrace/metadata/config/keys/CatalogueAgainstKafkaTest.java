@@ -82,10 +82,11 @@ class CatalogueAgainstKafkaTest {
     /**
      * Keys with another default than in Kafka. Millrace listens on loopback only, stores its data in the working directory, takes
      * its id from the data directory, uses the send buffer with the lowest measured CPU time per fetch, replicates topics by default,
-     * and supports SCRAM, but not Kerberos.
+     * lets a queue lock its jobs for an hour, and supports SCRAM, but not Kerberos.
      */
     private static final Set<String> OTHER_DEFAULTS = Set.of(
             "default.replication.factor",
+            "group.share.max.record.lock.duration.ms",
             "listeners",
             "log.dir",
             "node.id",

@@ -73,6 +73,20 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot measure the lag of some groups"
           description: "MillraceConsumerBehind does not cover them. `millrace group lag` names them, and `millrace doctor` finds absent leaders."
+      - alert: MillraceDeadLetters
+        # One scrape without a value must not restart the wait.
+        expr: max by (group, topic) (last_over_time(millrace_share_group_dead_letter_records[2m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Queue {{ $labels.group }} has given up jobs, whose letters are in {{ $labels.topic }}"
+          description: "Read the letters and repair the cause. `millrace queue redrive` gives them back, and `millrace topic purge` discards them."
+      - alert: MillraceDeadLettersDropped
+        expr: increase(millrace_share_group_dead_letters_total{result="dropped"}[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} has dropped jobs that belong in a dead-letter topic"
+          description: "`millrace doctor` names the queue and the cause. The log of the broker has the offsets."
       - alert: MillraceRequestErrors
         expr: >
           sum by (instance, api) (rate(millrace_request_errors_total{api=~"Produce|Fetch"}[5m]))

@@ -40,6 +40,7 @@ interface Setting {
   key: string; value: string | null; own: boolean; source: string; sensitive: boolean; readOnly: boolean; documentation: string | null;
 }
 interface Group extends Lag { id: string; standalone: boolean; state: string; type: string; topics: string[] }
+interface DeadLetters { topic: string; count: number; partitions: number; countedPartitions: number }
 interface GroupPartition extends Lag {
   topic: string; partition: number; committed: number; end: number; counts: { locked: number; delivered: number; waiting: number } | null;
   waits: {
@@ -115,7 +116,7 @@ interface Reads {
   group: Group & {
     nowMs: number; history: number[][]; causes: Problem[]; unchecked: Problem[]; missingBrokers: number[];
     members: { id: string; client: string; host: string; partitions: string[] }[];
-    partitions: GroupPartition[];
+    partitions: GroupPartition[]; deadLetters: DeadLetters | null;
   };
   users: Rows<{ name: string; mechanisms: string[]; unrestricted: boolean }>;
   acls: Rows<Acl> & { enforced: boolean };

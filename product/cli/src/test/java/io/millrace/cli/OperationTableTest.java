@@ -155,8 +155,8 @@ class OperationTableTest {
         if (name.equals(RegistryCall.TYPE.name())) {
             return RegistryCall.TYPE.call(new RegistryCall("", "GET", "/subjects/s/versions", ""), local);
         }
-        Map<String, Object> fields =
-                new HashMap<>(Map.of("topic", "t", "group", "g", "name", "back", "argument", "t:0:0"));
+        Map<String, Object> fields = new HashMap<>(
+                Map.of("topic", "t", "group", "g", "name", "back", "argument", "t:0:0", "groups", List.of("g")));
         if (name.toLowerCase(Locale.ROOT).contains("delete")) {
             fields.put("topicId", create("gone").toString());
             administrator.deleteTopics(List.of("gone")).all().get();

@@ -110,6 +110,7 @@ class QueueCommandsTest {
                     .get();
         }
 
+        assertThat(groupPage("jobs")).contains("\"count\":3", "Dead letters of group jobs in topic dlq.jobs: 3");
         assertThat(commands.run("queue redrive jobs --dry-run")).contains("this gives 2 records");
         assertThat(commands.run("queue redrive jobs")).contains("Gave 2 records", "record is deleted: 1");
         stop();

@@ -33,6 +33,8 @@ import io.millrace.broker.api.records.FetchSessions;
 import io.millrace.broker.api.records.RecordApis;
 import io.millrace.broker.api.share.AlterShareGroupOffsetsHandler;
 import io.millrace.broker.api.share.AwaitRecordsOperation;
+import io.millrace.broker.api.share.CountDeadLettersOperation;
+import io.millrace.broker.api.share.DeadLetterCounter;
 import io.millrace.broker.api.share.DescribeShareGroupOffsetsHandler;
 import io.millrace.broker.api.share.ListDeadLettersOperation;
 import io.millrace.broker.api.share.RedriveOperation;
@@ -252,6 +254,7 @@ final class StandaloneServices implements AutoCloseable {
                 new AwaitRecordsOperation(shares),
                 new SettleRecordsOperation(shares),
                 new ShareCountsOperation(shareStates, shares, latestOffsets),
+                new CountDeadLettersOperation(new DeadLetterCounter(shares)),
                 new ListDeadLettersOperation(shares),
                 new RedriveOperation(shareStates, shares, latestOffsets),
                 new MoveOperation(metadata, false),

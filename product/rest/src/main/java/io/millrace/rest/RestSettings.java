@@ -26,9 +26,12 @@ public record RestSettings(Set<String> origins, int bodyBytesMax, Limited attemp
         for (String entry : values.list(BrokerConfigs.HTTP_ALLOWED_ORIGINS)) {
             origins.add(origin(entry));
         }
-        return new RestSettings(Set.copyOf(origins), (int) Math.min(
-                values.intValue(BrokerConfigs.HTTP_REQUEST_MAX_BYTES),
-                Runtime.getRuntime().maxMemory() / 32), ShareGroupSettings.Defaults.of(values).deliveryCount());
+        return new RestSettings(
+                Set.copyOf(origins),
+                (int) Math.min(
+                        values.intValue(BrokerConfigs.HTTP_REQUEST_MAX_BYTES),
+                        Runtime.getRuntime().maxMemory() / 32),
+                ShareGroupSettings.Defaults.of(values).deliveryCount());
     }
 
     public boolean allows(String origin) {

@@ -9,6 +9,7 @@ import io.millrace.rest.HttpApiBroker.Exchange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -20,11 +21,16 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ShareGroupDescription;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +39,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each test has a topic and a group with the same name. */
 @Tag("system")
@@ -155,6 +163,169 @@ class HttpQueueTest {
         api.send("unsent", 0, "\1".repeat(200_000), "b");
         assertThat(receive("unsent", "limit=2").findValuesAsText("attempt")).containsExactly("1");
         assertThat(receive("unsent", "wait=50s").findValuesAsText("attempt")).containsExactly("1");
+    }
+
+    @Test
+    void jobThatIsTooLargeBecomesADeadLetterAndItsNeighboursAreDelivered() throws Exception {
+        createWithDeadLetters("huge", 1, 2);
+        int bytes = (int) (Runtime.getRuntime().maxMemory() / 22);
+        Map<String, Object> oneBatch = Map.of(
+                "compression.type",
+                "lz4",
+                "linger.ms",
+                60_000,
+                "batch.size",
+                2 * bytes,
+                "max.request.size",
+                2 * bytes,
+                "buffer.memory",
+                3L * bytes);
+        try (var producer =
+                new KafkaProducer<>(api.client(oneBatch), new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (byte[] value : List.of(new byte[bytes], new byte[] {'b'})) {
+                var _ = producer.send(new ProducerRecord<>("huge", value));
+            }
+        }
+
+        JsonNode job = receive("huge", "wait=50s");
+
+        assertThat(valuesOf(job)).containsExactly("b");
+        assertThat(job.findValuesAsText("attempt")).containsExactly("1");
+        assertThat(letters("huge", 1).getFirst()).contains("a job over HTTP may have");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void lastAttemptComesWithoutTheJobsOfOtherPartitions(int attempts) throws Exception {
+        String queue = "alone" + attempts;
+        createWithDeadLetters(queue, 3, attempts);
+        for (int partition = 0; partition < 3; partition++) {
+            api.send(queue, partition, "job" + partition);
+        }
+
+        for (int lastAttempts = 0; lastAttempts < 3; ) {
+            JsonNode jobs = receive(queue, "limit=10&wait=50s");
+            if (jobs.findValuesAsText("attempt").contains("" + attempts)) {
+                assertThat(valuesOf(jobs)).hasSize(1);
+                lastAttempts++;
+            }
+            api.call(200, settling(queue, "release", jobs));
+        }
+    }
+
+    @Test
+    void lastAttemptOfAJavaWorkerComesWithoutTheJobsOfOtherPartitions() throws Exception {
+        createWithDeadLetters("java", 2, 3);
+        configure("java", "share.auto.offset.reset", "earliest");
+        api.send("java", 0, "a");
+        api.send("java", 1, "b");
+        Map<String, Object> settings = Map.of("group.id", "java", "share.acknowledgement.mode", "explicit");
+        for (int attempt = 1; attempt < 3; attempt++) { // both are ready for their last attempt at once
+            List<String> receipts = new ArrayList<>();
+            while (receipts.size() < 2) {
+                receipts.addAll(receive("java", "wait=50s").findValuesAsText("receipt"));
+            }
+            api.call(200, "POST /v1/queues/java/release?receipt=" + String.join("&receipt=", receipts));
+        }
+
+        try (var worker =
+                new KafkaShareConsumer<>(api.client(settings), new StringDeserializer(), new StringDeserializer())) {
+            worker.subscribe(List.of("java"));
+            assertThat(worker.poll(Duration.ofMinutes(1))).hasSize(1);
+        }
+    }
+
+    @Test
+    void deadLetterHasTheReasonOfItsWorker() throws Exception {
+        createWithDeadLetters("why", 1, 2);
+        api.send("why", 0, "a", "b", "c");
+
+        api.call(200, settling("why", "reject", receive("why", "")) + "&reason=no%20address");
+        JsonNode second = receive("why", "");
+        api.open("ann", settling("why", "accept", second), "{\"reason\":\"x\"}").json(400);
+        api.open("ann", settling("why", "reject", second), "{\"reason\":1}").json(400);
+        api.call(200, settling("why", "release", second) + "&reason=first");
+        api.open("ann", settling("why", "release", receive("why", "")), "{\"reason\":\"" + "y".repeat(5_000) + "\"}")
+                .json(200);
+        api.call(200, settling("why", "reject", receive("why", "")));
+
+        List<String> letters = letters("why", 3);
+        assertThat(letters.get(0)).contains("millrace.dlq.reason", "no address");
+        assertThat(letters.get(1)).contains('"' + "y".repeat(1_000) + '"').doesNotContain("first");
+        assertThat(letters.get(2)).doesNotContain("millrace.dlq.reason");
+    }
+
+    @Test
+    void depthCountsJobsBeforeTheFirstWorkerAndByTheirState() throws Exception {
+        createWithDeadLetters("deep", 2, 5);
+        configure("deep", "share.retry.backoff.ms", "600000");
+        api.send("deep", 0, "a", "b", "c", "d", "e");
+        assertDepth("deep", "{'unfinished':5,'locked':0,'ready':5,'deadLetters':0}");
+
+        for (String action : List.of("accept", "reject", "release", "extend")) {
+            api.call(200, settling("deep", action, receive("deep", "wait=50s")));
+        }
+
+        assertDepth("deep", "{'unfinished':3,'locked':1,'ready':1,'deadLetters':1}");
+        api.call(400, "GET /v1/queues/deep/depth");
+        api.call(404, "GET /v1/queues/deep/depth?topic=missing");
+        api.addUser("eve");
+        api.allow("eve", ResourceType.GROUP, "deep");
+        api.open("eve", "GET /v1/queues/deep/depth?topic=deep", "").json(403);
+    }
+
+    @Test
+    void workerWaitsForItsQuota() throws Exception {
+        api.create("quota", 1);
+        api.send("quota", 0, "a".repeat(200_000));
+        api.send("quota", 0, "b");
+        api.addUser("slow");
+        api.allow("slow", ResourceType.GROUP, "quota");
+        api.allow("slow", ResourceType.TOPIC, "quota");
+        api.admin
+                .alterClientQuotas(List.of(new ClientQuotaAlteration(
+                        new ClientQuotaEntity(Map.of("user", "slow")),
+                        List.of(new ClientQuotaAlteration.Op("consumer_byte_rate", 1_000.0)))))
+                .all()
+                .get();
+
+        assertThat(valuesOf(api.open("slow", receiving("quota", "wait=50s"), "").json(200)))
+                .hasSize(1);
+
+        assertThat(api.open("slow", receiving("quota", ""), "").json(429).toString())
+                .contains("consumer_byte_rate");
+        assertThat(valuesOf(receive("quota", ""))).containsExactly("b");
+    }
+
+    private static void assertDepth(String queue, String expected) {
+        Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .untilAsserted(() -> assertThat(api.call(200, "GET /v1/queues/" + queue + "/depth?topic=" + queue))
+                        .hasToString(expected.replace('\'', '"')));
+    }
+
+    private static void createWithDeadLetters(String queue, int partitions, int attempts) throws Exception {
+        api.create(queue, partitions);
+        var letters = new NewTopic("dlq." + queue, 1, (short) 1)
+                .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
+        api.admin.createTopics(List.of(letters)).all().get();
+        configure(queue, "errors.deadletterqueue.topic.name", letters.name());
+        configure(queue, "share.delivery.count.limit", "" + attempts);
+    }
+
+    /** Waits for the dead letters of a queue, and returns their JSON. */
+    private static List<String> letters(String queue, int count) {
+        return Awaitility.await()
+                .pollDelay(Duration.ZERO)
+                .atMost(Duration.ofMinutes(1))
+                .until(
+                        () -> api.call(200, "GET /v1/topics/dlq." + queue + "/records")
+                                .get("records")
+                                .valueStream()
+                                .map(JsonNode::toString)
+                                .toList(),
+                        letters -> letters.size() == count);
     }
 
     @Test

@@ -163,7 +163,8 @@ final class BrokerStartup {
                 opened);
         ClusterActivity activity = monitoring.activity();
         Extensions extensions = extend(brokers, services, shares, activity, registry.router());
-        OperationDispatcher operations = OperationTable.dispatcher(config, metadata, brokers, extensions);
+        OperationDispatcher operations = OperationTable.dispatcher(
+                config, metadata, brokers, services.components().groups(), extensions);
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
         sweepDeletedTopics(metadata, storage, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);

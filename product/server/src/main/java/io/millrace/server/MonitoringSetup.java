@@ -154,6 +154,7 @@ final class MonitoringSetup {
                         groups,
                         new ConsumerLag(leaders, LAG_TIME_OF_METRICS),
                         shares.requests().partitions(),
+                        shares.deadLetters(),
                         pushed,
                         registry),
                 node::quorum);

@@ -13,12 +13,15 @@ import io.millrace.broker.admin.MoveOperation;
 import io.millrace.broker.admin.PinOperation;
 import io.millrace.broker.admin.UndeleteOperation;
 import io.millrace.broker.api.share.AwaitRecordsOperation;
+import io.millrace.broker.api.share.CountDeadLettersOperation;
 import io.millrace.broker.api.share.ListDeadLettersOperation;
 import io.millrace.broker.api.share.RedriveOperation;
 import io.millrace.broker.api.share.SettleRecordsOperation;
 import io.millrace.broker.api.share.ShareCountsOperation;
+import io.millrace.broker.api.share.StartQueueOperation;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
+import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.registry.route.RegistryOperation;
 import io.millrace.server.StartupStages.Brokers;
@@ -33,7 +36,7 @@ final class OperationTable {
     private OperationTable() {}
 
     static OperationDispatcher dispatcher(
-            BrokerConfig config, Metadata metadata, Brokers brokers, Extensions extensions) {
+            BrokerConfig config, Metadata metadata, Brokers brokers, GroupCoordinator groups, Extensions extensions) {
         MetadataLog log = metadata.log();
         HandlerSettings settings = HandlerSettings.of(config.values());
         BrokerActivity activity = extensions.activity().local();
@@ -42,6 +45,7 @@ final class OperationTable {
         all.add(new AdoptOperation(log, settings.topicDefaults()));
         all.add(new AwaitRecordsOperation(shares.requests()));
         all.add(new CancelMovesOperation(log));
+        all.add(new CountDeadLettersOperation(shares.deadLetters()));
         all.add(new DescribeMovesOperation(log));
         all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));
         all.add(new FreeTopicOperation(log, settings.deleteTopics()));
@@ -55,6 +59,7 @@ final class OperationTable {
         all.add(new RegistryOperation(extensions.registry()));
         all.add(new SettleRecordsOperation(shares.requests()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
+        all.add(new StartQueueOperation(groups, shares.states()));
         all.add(new UndeleteOperation(log));
         for (VerifyOperation.Target target : VerifyOperation.Target.values()) {
             all.add(new VerifyOperation(activity, target));

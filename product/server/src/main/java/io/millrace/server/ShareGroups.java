@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.share.AlterShareGroupOffsetsHandler;
+import io.millrace.broker.api.share.DeadLetterCounter;
 import io.millrace.broker.api.share.DeleteShareGroupOffsetsHandler;
 import io.millrace.broker.api.share.DeleteShareGroupStateHandler;
 import io.millrace.broker.api.share.DescribeShareGroupOffsetsHandler;
@@ -39,12 +40,14 @@ import org.apache.kafka.common.internals.Topic;
  * @param states the same for all shards, by way of the other brokers
  * @param requests the members that fetch from this broker
  * @param latest the ends of partitions, also of those that others lead
+ * @param deadLetters counts those that wait for a redrive
  */
 public record ShareGroups(
         ShareCoordinator coordinator,
         ShareStateStore states,
         ShareRequests requests,
         LatestOffsets latest,
+        DeadLetterCounter deadLetters,
         int fetchBytesMax) {
     public static ShareGroups create(
             ConfigValues values,
@@ -55,11 +58,13 @@ public record ShareGroups(
         SharePartitions partitions = new SharePartitions(environment, sessionBudget);
         ShareSessions sessions = new ShareSessions(
                 environment, partitions, values.intValue(BrokerShareGroupKeys.MAX_SESSIONS), sessionBudget);
+        var requests = new ShareRequests(environment.image(), replicas, partitions, sessions);
         return new ShareGroups(
                 coordinator,
                 environment.states(),
-                new ShareRequests(environment.image(), replicas, partitions, sessions),
+                requests,
                 new LatestOffsets(environment.image(), environment.brokers()),
+                new DeadLetterCounter(requests),
                 values.intValue(BrokerConfigs.FETCH_MAX_BYTES));
     }
 
@@ -88,7 +93,8 @@ public record ShareGroups(
             boolean isAnyDeleted = delta.topics().stream()
                     .map(before.topics()::get)
                     .anyMatch(topic -> topic != null && !after.topicNames().containsKey(topic.id()));
-            if (isAnyDeleted || after.deleted().kept().size() < before.deleted().kept().size()) {
+            if (isAnyDeleted
+                    || after.deleted().kept().size() < before.deleted().kept().size()) {
                 coordinator.onTopicsDeleted();
             }
         };

@@ -5,12 +5,10 @@ import io.millrace.metadata.config.keys.GroupConfigs;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.AlterConfigOp.OpType;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.AlterConfigsRequestData;
-import org.apache.kafka.common.message.AlterConfigsRequestData.AlterableConfig;
 import org.apache.kafka.common.message.AlterConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
@@ -91,7 +89,10 @@ final class ConfigRules {
     }
 
     private static List<String> values(List<Change> changes, String key) {
-        return changes.stream().filter(change -> key.equals(change.key())).map(Change::value).toList();
+        return changes.stream()
+                .filter(change -> key.equals(change.key()))
+                .map(Change::value)
+                .toList();
     }
 
     private static Restriction<DescribeConfigsResponseData> describe(
@@ -126,7 +127,9 @@ final class ConfigRules {
                     caller,
                     resource.resourceType(),
                     resource.resourceName(),
-                    resource.configs().stream().map(each -> Change.of(each.name(), each.value())).toList());
+                    resource.configs().stream()
+                            .map(each -> Change.of(each.name(), each.value()))
+                            .toList());
             if (error.isFailure()) {
                 refused.add(new AlterConfigsResponseData.AlterConfigsResourceResponse()
                         .setResourceType(resource.resourceType())
@@ -151,7 +154,8 @@ final class ConfigRules {
                     resource.resourceType(),
                     resource.resourceName(),
                     resource.configs().stream()
-                            .map(each -> Change.of(each.name(), each.configOperation() == OpType.DELETE.id() ? null : each.value()))
+                            .map(each -> Change.of(
+                                    each.name(), each.configOperation() == OpType.DELETE.id() ? null : each.value()))
                             .toList());
             if (error.isFailure()) {
                 refused.add(new IncrementalAlterConfigsResponseData.AlterConfigsResourceResponse()

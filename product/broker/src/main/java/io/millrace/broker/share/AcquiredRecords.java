@@ -14,7 +14,8 @@ import org.apache.kafka.common.record.internal.BaseRecords;
  *     all earlier acknowledgements are stored
  * @param isDownloading whether there are no records only because the next ones are being downloaded from tiered storage
  */
-public record AcquiredRecords(BaseRecords records, List<AcquiredRange> ranges, CompletableFuture<Boolean> mayBeSent, boolean isDownloading) {
+public record AcquiredRecords(
+        BaseRecords records, List<AcquiredRange> ranges, CompletableFuture<Boolean> mayBeSent, boolean isDownloading) {
     static final AcquiredRecords NONE =
             new AcquiredRecords(LogSlice.empty(), List.of(), CompletableFuture.completedFuture(true), false);
     static final AcquiredRecords DOWNLOADING =

@@ -18,16 +18,20 @@ import org.apache.kafka.common.protocol.Errors;
  * Asks the coordinator of a share group whether a member has a partition. Only then the partition gets delivery state,
  * so that clients cannot create state that no group will ever delete.
  */
-record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
-    /** Returns the ids of the members with the partition. Fails with INVALID_REQUEST if there is none, or with an error of the coordinator. */
-    CompletableFuture<List<String>> members(SharePartitionKey key) {
+public record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
+    /** Returns the broker that coordinates a group, or {@link PartitionImage#NO_LEADER}. */
+    public static int coordinator(ClusterImage image, String groupId) {
         TopicImage offsets = image.topics().get(Topic.GROUP_METADATA_TOPIC_NAME);
-        int coordinator = offsets == null
+        return offsets == null
                 ? PartitionImage.NO_LEADER
                 : offsets.partitions()
-                        .get(ShardRuntime.shardOf(
-                                key.groupId(), offsets.partitions().size()))
+                        .get(ShardRuntime.shardOf(groupId, offsets.partitions().size()))
                         .leader();
+    }
+
+    /** Returns the ids of the members with the partition. Fails with INVALID_REQUEST if there is none, or with an error of the coordinator. */
+    CompletableFuture<List<String>> members(SharePartitionKey key) {
+        int coordinator = coordinator(image, key.groupId());
         if (coordinator == PartitionImage.NO_LEADER) {
             return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
         }

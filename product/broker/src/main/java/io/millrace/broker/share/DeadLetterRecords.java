@@ -38,7 +38,13 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
  * original record, the group, and why it was given up (KIP-1191). A record whose contents cannot be copied gets a letter
  * without them. Reads from disk, and waits for memory.
  */
-record DeadLetterRecords(String groupId, String topic, Partition partition, TieredReads reads, DeadLetters letters, Map<Long, String> reasons) {
+record DeadLetterRecords(
+        String groupId,
+        String topic,
+        Partition partition,
+        TieredReads reads,
+        DeadLetters letters,
+        Map<Long, String> reasons) {
     /** Says why a letter lacks key, value and headers of its record. */
     private static final String OMITTED_HEADER = "millrace.copy.omitted";
 

@@ -6,6 +6,8 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where the records of a share group go that it has given up (KIP-1191).
@@ -43,7 +45,26 @@ public record DeadLetterSettings(String topic, boolean copiesRecords, String pre
         }
     }
 
-    boolean isEnabled() {
+    /** Returns what keeps the topic from being used, and the next step; null if nothing does. */
+    public @Nullable String problem(ClusterImage image) {
+        if (topic.isEmpty()) {
+            return "The group has no such topic any more.";
+        } else if (topic.startsWith("__") || !topic.startsWith(prefix)) {
+            return "Its name must start with '" + prefix
+                    + "' (errors.deadletterqueue.topic.name.prefix), and not with '__'.";
+        } else if (!image.topics().containsKey(topic)) {
+            return createsTopic
+                    ? null
+                    : "It does not exist. Create it, or set errors.deadletterqueue.auto.create.topics.enable=true.";
+        }
+        String enabled = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .get(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG);
+        return Boolean.parseBoolean(enabled)
+                ? null
+                : "Set errors.deadletterqueue.group.enable=true for the topic to allow it.";
+    }
+
+    public boolean isEnabled() {
         return !topic.isEmpty();
     }
 }

@@ -3,7 +3,6 @@ package io.millrace.broker.share;
 import io.millrace.broker.share.DeadLetterBatches.Batch;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.delivery.DeadLetters;
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.remote.read.DamagedRemoteRecordsException;
@@ -15,12 +14,9 @@ import java.util.Map;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
-import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +29,11 @@ import org.slf4j.LoggerFactory;
  * @param finished receives the records that need no further attempt
  */
 record DeadLetterWriter(
-        ShareEnvironment environment, SharePartitionKey key, Partition source, Map<Long, String> reasons, Consumer<DeadLetters> finished) {
+        ShareEnvironment environment,
+        SharePartitionKey key,
+        Partition source,
+        Map<Long, String> reasons,
+        Consumer<DeadLetters> finished) {
     private static final Logger LOG = LoggerFactory.getLogger(DeadLetterWriter.class);
     private static final int TIMEOUT_MS = 30_000;
     /** An encoded letter is outside the budget of records while it is sent, because the receiver needs that budget, too. */
@@ -58,7 +58,7 @@ record DeadLetterWriter(
     /** Returns false if some of the records need another attempt later. */
     boolean write(List<DeadLetters> all) {
         DeadLetterSettings settings = environment.settings(key.groupId()).deadLetters();
-        String problem = problem(settings, environment.image().get());
+        String problem = settings.problem(environment.image().get());
         if (problem != null) {
             drop(settings.topic(), all, problem);
             return true;
@@ -89,26 +89,6 @@ record DeadLetterWriter(
                     e);
         }
         return false;
-    }
-
-    /** Returns what keeps the topic from being used, and the next step; null if nothing does. */
-    private static @Nullable String problem(DeadLetterSettings settings, ClusterImage image) {
-        String topic = settings.topic();
-        if (topic.isEmpty()) {
-            return "The group has no such topic any more.";
-        } else if (topic.startsWith("__") || !topic.startsWith(settings.prefix())) {
-            return "Its name must start with '" + settings.prefix()
-                    + "' (errors.deadletterqueue.topic.name.prefix), and not with '__'.";
-        } else if (!image.topics().containsKey(topic)) {
-            return settings.createsTopic()
-                    ? null
-                    : "It does not exist. Create it, or set errors.deadletterqueue.auto.create.topics.enable=true.";
-        }
-        String enabled = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .get(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG);
-        return Boolean.parseBoolean(enabled)
-                ? null
-                : "Set errors.deadletterqueue.group.enable=true for the topic to allow it.";
     }
 
     private void write(String topic, DeadLetters letters, Contents contents, Attempt attempt) throws IOException {

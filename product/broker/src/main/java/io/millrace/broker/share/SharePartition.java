@@ -178,7 +178,8 @@ public final class SharePartition {
                     ? writer.write().thenApply(error -> error == Errors.NONE && environment.nowMs() < deadlineMs)
                     : CompletableFuture.completedFuture(true);
         }
-        return new AcquiredRecords(TrimmedBatches.of(locked.batches(), locked.ranges()), locked.ranges(), mayBeSent, false);
+        return new AcquiredRecords(
+                TrimmedBatches.of(locked.batches(), locked.ranges()), locked.ranges(), mayBeSent, false);
     }
 
     /** Applies the present settings of the group, and returns them. */

@@ -49,6 +49,10 @@ public final class SharePartitions {
         return environment.settings(groupId);
     }
 
+    public RedrivePositions redrivePositions(String groupId, Uuid letterTopicId, int letterPartition) {
+        return new RedrivePositions(environment, groupId, letterTopicId, letterPartition);
+    }
+
     public DeadLetterCounts deadLetterCounts() {
         return environment.deadLetterCounts();
     }

@@ -2,6 +2,7 @@ package io.millrace.broker.verdict;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
+import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,9 @@ public interface ClusterFacts {
 
     /** Empty if the brokers have no such report, as with Apache Kafka. */
     <R extends Record> Optional<ActivityReport<R>> report(Subject subject, String argument, Class<R> row);
+
+    /** Empty if the brokers cannot count dead letters. */
+    Optional<DeadLetterReport> deadLetters(List<String> groups);
 
     /** Whether the brokers are to search for lost files and test the object store. That costs too much for a page that refreshes itself. */
     boolean startsTests();

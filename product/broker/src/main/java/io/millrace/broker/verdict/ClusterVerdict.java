@@ -11,8 +11,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the checks that decide whether a cluster is healthy. */
@@ -22,8 +20,8 @@ public final class ClusterVerdict {
     private final Diagnosis diagnosis;
     private final CheckedReports reports;
 
-    /** The topics of each share group, from the lag report. */
-    private final Map<String, Set<String>> queues = new HashMap<>();
+    /** The age of the oldest unfinished record by share group and topic, from the lag report. */
+    private final Map<String, Map<String, Long>> queues = new HashMap<>();
 
     private ClusterVerdict(CheckedReports reports) {
         this.diagnosis = reports.diagnosis();
@@ -45,6 +43,7 @@ public final class ClusterVerdict {
         if (broker == null) {
             diagnosis.check("consumers", verdict::consumers);
             diagnosis.check("retention", () -> QueueRetention.check(diagnosis, facts, verdict.queues));
+            diagnosis.check("dead letters", () -> DeadLetterChecks.check(diagnosis, facts, verdict.queues.keySet()));
         }
     }
 
@@ -73,8 +72,8 @@ public final class ClusterVerdict {
         List<LagRow> rows = reports.rows(Subject.LAG, LagRow.class);
         rows.stream()
                 .filter(row -> "share".equals(row.type()))
-                .forEach(row -> queues.computeIfAbsent(row.group(), _ -> new TreeSet<>())
-                        .add(row.topic()));
+                .forEach(row -> queues.computeIfAbsent(row.group(), _ -> new HashMap<>())
+                        .merge(row.topic(), row.lagMs(), Math::max));
         diagnosis.addForAny(
                 Level.WARNING,
                 "Groups that are " + behind,

@@ -7,11 +7,11 @@ import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.broker.verdict.GroupFacts.Progress;
 import io.millrace.protocol.operation.ShareWaits;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
@@ -47,14 +47,15 @@ public record GroupChecks(Diagnosis diagnosis, String groupId, GroupFacts group)
 
     public void run(ClusterFacts cluster, Supplier<Observation> observation) {
         diagnosis.check("members", this::members);
-        Set<String> topics = new TreeSet<>();
+        Map<String, Long> oldestMs = new HashMap<>();
         diagnosis.check("progress", () -> {
             Observation seen = observation.get();
-            seen.known().forEach(each -> topics.add(each.id().topic()));
+            seen.known().forEach(each -> oldestMs.merge(each.id().topic(), each.lagMs(), Math::max));
             return progress(seen);
         });
         if (group.type() == GroupType.SHARE) {
-            diagnosis.check("retention", () -> QueueRetention.check(diagnosis, cluster, Map.of(groupId, topics)));
+            diagnosis.check("retention", () -> QueueRetention.check(diagnosis, cluster, Map.of(groupId, oldestMs)));
+            diagnosis.check("dead letters", () -> DeadLetterChecks.check(diagnosis, cluster, Set.of(groupId)));
         }
         diagnosis.check(
                 "quotas",

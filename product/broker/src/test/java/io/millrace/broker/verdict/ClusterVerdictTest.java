@@ -7,9 +7,12 @@ import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
+import io.millrace.broker.verdict.ClusterFacts.Quorum;
+import io.millrace.broker.verdict.ClusterFacts.TopicFacts;
 import io.millrace.broker.verdict.Diagnosis.Finding;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.metadata.InternalTopics;
+import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -32,6 +35,7 @@ class ClusterVerdictTest {
     private List<Integer> adding = List.of();
     private PartitionFacts partition = partition("t", false, BROKERS);
     private boolean hasReports = true;
+    private List<DeadLetterReport.Row> deadLetters = List.of(new DeadLetterReport.Row("workers", "dlq.w", "", 0, 1, 1));
 
     private static PartitionFacts partition(String topic, boolean isInternal, List<Integer> inSync) {
         return new PartitionFacts(new TopicPartition(topic, 0), isInternal, !inSync.isEmpty(), BROKERS, inSync);
@@ -67,6 +71,18 @@ class ClusterVerdictTest {
         reports.put(Subject.LAG, new ActivityReport<>(List.of(row), List.of(), false));
         assertThat(findings(Level.SKIPPED))
                 .containsExactly("retention: Share groups whose configuration cannot be read: workers.");
+    }
+
+    @Test
+    void claimsNothingAboutDeadLettersThatAreNotCounted() {
+        var row = new LagRow("workers", "t", 0, 0, 0, 0, 0, "share", false);
+        reports.put(Subject.LAG, new ActivityReport<>(List.of(row), List.of(), false));
+        assertThat(findings(Level.OK)).anyMatch(text -> text.startsWith("dead letters"));
+
+        deadLetters = List.of(new DeadLetterReport.Row("workers", "dlq.w", "", 0, 2, 1));
+        assertThat(findings(Level.OK)).noneMatch(text -> text.startsWith("dead letters"));
+        deadLetters = List.of();
+        assertThat(findings(Level.OK)).noneMatch(text -> text.startsWith("dead letters"));
     }
 
     @Test
@@ -151,6 +167,11 @@ class ClusterVerdictTest {
         @Override
         public Map<String, Map<String, String>> configs(ConfigResource.Type type, Set<String> names) {
             return Map.of();
+        }
+
+        @Override
+        public Optional<DeadLetterReport> deadLetters(List<String> groups) {
+            return Optional.of(new DeadLetterReport(deadLetters));
         }
 
         @Override

@@ -1,7 +1,8 @@
 package io.millrace.cli.group;
 
-import io.millrace.broker.share.ShareGroupSettings;
+import io.millrace.broker.api.share.StartQueueOperation;
 import io.millrace.broker.verdict.QueueRetention;
+import io.millrace.broker.verdict.QueueRetention.TopicLimits;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
@@ -10,6 +11,7 @@ import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,10 +25,14 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.Topic;
@@ -46,17 +52,20 @@ import picocli.CommandLine.Parameters;
         footer = """
     Examples:
       millrace queue create workers --topic orders
-      millrace queue create mails --backoff 10s --attempts 5 --order key\
+      millrace queue create mails --backoff 10s --attempts 5 --order key
+      millrace queue create videos --topic uploads --lock 20m\
     """)
 final class QueueCreateCommand extends AdminCommand {
     private static final String ATTEMPTS = "share.delivery.count.limit";
+    private static final String LOCK = "share.record.lock.duration.ms";
+    private static final String RESET = "share.auto.offset.reset";
     private static final String ENABLE = TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG;
     private static final Pattern TIME = Pattern.compile("(\\d{1,9})(ms|s|m|h|d)");
 
     @Parameters(paramLabel = "GROUP", description = "Id of the share group.")
     String group = "";
 
-    @Option(names = "--topic", paramLabel = "TOPIC", description = "Create this topic for the jobs, unless it exists.")
+    @Option(names = "--topic", paramLabel = "TOPIC", description = "The topic of the jobs. A missing one is created.")
     @Nullable
     String topic;
 
@@ -77,6 +86,10 @@ final class QueueCreateCommand extends AdminCommand {
     @Option(names = "--max-backoff", paramLabel = "TIME", description = "Longest wait between attempts. Default: 15m.")
     @Nullable
     String backoffMax;
+
+    @Option(names = "--lock", paramLabel = "TIME", description = "Time for one attempt, 15s to 1h. Default: 30s.")
+    @Nullable
+    String lock;
 
     @Option(names = "--delay", paramLabel = "TIME", description = "Wait before the first delivery. Default: 0.")
     @Nullable
@@ -105,18 +118,21 @@ final class QueueCreateCommand extends AdminCommand {
         if (topic != null && create(admin, topic, Map.of())) {
             created.add(topic);
         }
-        if (create(
-                admin,
-                letters,
-                Map.of(ENABLE, "true", TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE))) {
+        Optional<TopicLimits> jobs = Optional.ofNullable(topic).map(name -> limits(admin, name));
+        List<QueueRetention> risks = new ArrayList<>();
+        jobs.ifPresent(limits -> risks.addAll(QueueRetention.ofJobs(group, settings, limits, 0)));
+        if (create(admin, letters, letterConfig(jobs))) {
             created.add(letters);
         } else {
             enable(admin, letters);
+            risks.addAll(QueueRetention.ofLetters(
+                    group, limits(admin, letters), jobs.stream().toList()));
         }
         set(admin, resource, settings, false);
-        if (topic != null) {
-            warnOfRetention(admin, topic, ShareGroupSettings.totalWaitMs(settings));
+        if (topic != null && "earliest".equalsIgnoreCase(settings.get(RESET))) {
+            start(admin, topic, created.contains(topic));
         }
+        risks.forEach(risk -> warn(risk.finding() + ' ' + risk.action()));
         var text = new StringBuilder();
         created.forEach(name -> text.append("Created topic " + name + ".\n"));
         text.append("Group " + group + " has these settings:\n");
@@ -126,16 +142,53 @@ final class QueueCreateCommand extends AdminCommand {
         printTextOrJson(text.toString(), JsonText.object("group", group, "created", created, "config", settings));
     }
 
-    private void warnOfRetention(Admin admin, String jobs, long waitMs) {
-        Config config;
+    private TopicLimits limits(Admin admin, String name) {
         try {
-            config = config(admin, new ConfigResource(ConfigResource.Type.TOPIC, jobs));
+            return new TopicLimits(
+                    name, AdminFacts.values(config(admin, new ConfigResource(ConfigResource.Type.TOPIC, name))));
         } catch (AuthorizationException | UnknownTopicOrPartitionException e) {
-            warn("Cannot check that topic " + jobs + " keeps jobs while they wait: " + e.getMessage());
-            return;
+            warn("Cannot check how long topic " + name + " keeps its records: " + e.getMessage());
+            return new TopicLimits(name, Map.of());
         }
-        QueueRetention.of(group, waitMs, jobs, AdminFacts.values(config))
-                .ifPresent(risk -> warn(risk.finding() + ' ' + risk.action()));
+    }
+
+    /** A redrive finds a job only by its letter, so letters stay as long as jobs, or for ever if that time is unknown. */
+    private static Map<String, String> letterConfig(Optional<TopicLimits> jobs) {
+        return Map.of(
+                ENABLE,
+                "true",
+                TopicConfig.CLEANUP_POLICY_CONFIG,
+                TopicConfig.CLEANUP_POLICY_DELETE,
+                TopicConfig.RETENTION_BYTES_CONFIG,
+                "-1",
+                TopicConfig.RETENTION_MS_CONFIG,
+                jobs.map(TopicLimits::equalRetention).orElse("-1"));
+    }
+
+    /** Lets the group know its topic, so that the backlog shows before the first worker. */
+    private void start(Admin admin, String jobs, boolean isNew) {
+        try {
+            awaitCoordinator(admin);
+            Map<Integer, Long> starts = new HashMap<>();
+            if (!isNew) {
+                Map<TopicPartition, OffsetSpec> earliest = new HashMap<>();
+                describePartitions(admin, List.of(jobs))
+                        .keySet()
+                        .forEach(id -> earliest.put(id, OffsetSpec.earliest()));
+                await(admin.listOffsets(earliest).all())
+                        .forEach((id, found) -> starts.put(id.partition(), found.offset()));
+            }
+            var _ = operations(admin)
+                    .call(StartQueueOperation.TYPE, new StartQueueOperation.Request(group, jobs, starts));
+        } catch (ApiException e) {
+            warn("The group shows the jobs of topic " + jobs + " only after its first worker has connected: "
+                    + e.getMessage());
+        }
+    }
+
+    private void awaitCoordinator(Admin admin) {
+        var _ = await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
+                .all());
     }
 
     private void requireShareGroup(Admin admin) {
@@ -148,7 +201,7 @@ final class QueueCreateCommand extends AdminCommand {
     /** Options override the settings of the group, and those override the defaults. */
     private Map<String, String> settings(Config present) {
         Map<String, String> all = new TreeMap<>(Map.of(
-                "share.auto.offset.reset",
+                RESET,
                 "earliest",
                 "share.isolation.level",
                 "read_committed",
@@ -170,6 +223,7 @@ final class QueueCreateCommand extends AdminCommand {
         Optional.ofNullable(backoff).ifPresent(value -> all.put(Queues.BACKOFF_MS.name(), millis("--backoff", value)));
         Optional.ofNullable(backoffMax)
                 .ifPresent(value -> all.put(Queues.BACKOFF_MAX_MS.name(), millis("--max-backoff", value)));
+        Optional.ofNullable(lock).ifPresent(value -> all.put(LOCK, millis("--lock", value)));
         Optional.ofNullable(delay).ifPresent(value -> all.put(Queues.DELAY_MS.name(), millis("--delay", value)));
         return all;
     }

@@ -51,6 +51,8 @@ final class QueueRedriveCommand extends AdminCommand {
                 counts.skipped(),
                 "deleted",
                 counts.deleted(),
+                "expired",
+                result.expired(),
                 "remaining",
                 counts.remaining(),
                 "applied",

@@ -6,12 +6,14 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ReportedLag;
 import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.protocol.operation.ShareCounts;
 import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -32,7 +34,8 @@ record ShareGroupReport(
         Map<TopicPartition, SharePartitionOffsetInfo> offsets,
         Map<TopicPartition, ShareCounts.Counts> counts,
         Map<TopicPartition, ShareWaits> waits,
-        ReportedLag reported) {
+        ReportedLag reported,
+        Optional<DeadLetterReport.Row> deadLetters) {
     static ShareGroupReport of(Admin admin, Consumer<String> warnings, ShareGroupDescription group) {
         String groupId = group.groupId();
         Map<TopicPartition, SharePartitionOffsetInfo> offsets = new TreeMap<>(AdminCommand.PARTITION_ORDER);
@@ -46,7 +49,12 @@ record ShareGroupReport(
                     + ". See: millrace cluster status");
         }
         return new ShareGroupReport(
-                group, offsets, counts.byPartition(), counts.waitsByPartition(), ReportedLag.read(admin, groupId));
+                group,
+                offsets,
+                counts.byPartition(),
+                counts.waitsByPartition(),
+                ReportedLag.read(admin, groupId),
+                DeadLetterReport.of(ClusterAdmin.operations(admin), groupId));
     }
 
     private long members(TopicPartition partition) {
@@ -76,7 +84,8 @@ record ShareGroupReport(
 
     String text() {
         String header = "Group " + group.groupId() + "  type share  state " + group.groupState() + "  members "
-                + group.members().size() + "\n\n";
+                + group.members().size() + '\n'
+                + deadLetters.map(ShareGroupReport::deadLetterText).orElse("") + '\n';
         if (offsets.isEmpty()) {
             return header + "The group has not read any partition.\n";
         }
@@ -91,6 +100,22 @@ record ShareGroupReport(
                 count(partition, ShareCounts.Counts::delivered),
                 count(partition, ShareCounts.Counts::waiting)));
         return header + table.text() + (waits.isEmpty() ? "" : waitsText());
+    }
+
+    private static String deadLetterText(DeadLetterReport.Row letters) {
+        if (letters.topic().isEmpty()) {
+            return "No dead-letter topic: records that the group gives up are dropped.\n";
+        }
+        return "Dead letters in " + letters.topic() + ": " + (letters.isComplete() ? "" : "at least ") + letters.count()
+                + '\n' + (letters.problem().isEmpty() ? "" : "New ones are dropped. " + letters.problem() + '\n');
+    }
+
+    private static Map<String, @Nullable Object> deadLetterJson(DeadLetterReport.Row letters) {
+        return JsonText.object(
+                "topic", letters.topic(),
+                "count", letters.count(),
+                "complete", letters.isComplete(),
+                "problem", letters.problem().isEmpty() ? null : letters.problem());
     }
 
     private String waitsText() {
@@ -154,6 +179,11 @@ record ShareGroupReport(
                 "type", "share",
                 "state", group.groupState().toString(),
                 "members", group.members().size(),
+                "deadLetters",
+                        deadLetters
+                                .filter(row -> !row.topic().isEmpty())
+                                .map(ShareGroupReport::deadLetterJson)
+                                .orElse(null),
                 "partitions", partitions);
     }
 }

@@ -6,7 +6,12 @@ import static io.millrace.cli.command.AdminCommand.await;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.verdict.ClusterFacts;
+import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
+import io.millrace.broker.verdict.ClusterFacts.Quorum;
+import io.millrace.broker.verdict.ClusterFacts.TopicFacts;
 import io.millrace.broker.verdict.DescribedMinInSync;
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -143,6 +148,11 @@ public final class AdminFacts implements ClusterFacts {
     @Override
     public <R extends Record> Optional<ActivityReport<R>> report(Subject subject, String argument, Class<R> row) {
         return ActivityClient.find(admin, subject, argument, row);
+    }
+
+    @Override
+    public Optional<DeadLetterReport> deadLetters(List<String> groups) {
+        return AdminCommand.operations(admin).find(DeadLetterReport.TYPE, new DeadLetterReport.Request(groups));
     }
 
     @Override

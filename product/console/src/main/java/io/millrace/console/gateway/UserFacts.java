@@ -4,6 +4,9 @@ import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.TrafficRow;
 import io.millrace.broker.verdict.ClusterFacts;
+import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
+import io.millrace.broker.verdict.ClusterFacts.Quorum;
+import io.millrace.broker.verdict.ClusterFacts.TopicFacts;
 import io.millrace.broker.verdict.DescribedMinInSync;
 import io.millrace.broker.verdict.Diagnosis;
 import io.millrace.console.view.ConsoleView;
@@ -12,6 +15,7 @@ import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.protocol.operation.DeadLetterReport;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -150,9 +154,7 @@ final class UserFacts implements ClusterFacts {
     }
 
     private <R extends Record> ActivityReport<R> read(Subject subject, String argument, Class<R> row) {
-        if (waitedNanos > WAIT_NANOS_MAX) {
-            throw new Diagnosis.NotChecked("Some brokers take too long to answer.");
-        }
+        requireTime();
         try {
             long startNanos = System.nanoTime();
             ActivityReport<R> report = view.report(subject, argument, row);
@@ -160,6 +162,18 @@ final class UserFacts implements ClusterFacts {
             return report;
         } catch (IOException e) {
             throw new KafkaException("Cannot read the report: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public Optional<DeadLetterReport> deadLetters(List<String> groups) {
+        requireTime();
+        return view.operations().find(DeadLetterReport.TYPE, new DeadLetterReport.Request(groups));
+    }
+
+    private void requireTime() {
+        if (waitedNanos > WAIT_NANOS_MAX) {
+            throw new Diagnosis.NotChecked("Some brokers take too long to answer.");
         }
     }
 

@@ -14,6 +14,7 @@ import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
+import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.protocol.operation.ShareCounts;
 import io.millrace.protocol.operation.ShareWaits;
 import java.io.IOException;
@@ -100,6 +101,11 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
         return ProblemNote.addTo(json(group, found, lags), "causes", diagnosis -> causes.find(diagnosis, lags, waits))
                 .put("missingBrokers", positions.containsKey(id) ? List.of() : List.of(group.coordinator()))
                 .put("members", members)
+                .put(
+                        "deadLetters",
+                        group.isShare()
+                                ? DeadLetterReport.of(view.operations(), id).orElse(null)
+                                : null)
                 .put("nowMs", System.currentTimeMillis())
                 .put("history", history.of(id, view::seesTopic))
                 .put(

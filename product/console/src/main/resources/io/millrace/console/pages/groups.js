@@ -47,6 +47,7 @@ export function group(page) {
         Members: number(group.members.length),
         'Lag in records': lag(group),
         'Lag in time': behind(group),
+        ...group.deadLetters && { 'Dead letters': deadLetters(group.deadLetters) },
       }),
       h('div', { class: 'halves' },
         card('Lag in records', chart(points.map(([ms, records]) => [ms, records]), ['Records'], number)),
@@ -60,6 +61,11 @@ export function group(page) {
 
 /** @param {Group} group */
 const isShare = group => words(group.type) === 'share';
+
+/** @param {DeadLetters} letters */
+const deadLetters = letters => !letters.topic ? tag('dropped', 'warning')
+  : h('a', { href: `#/messages/${encodeURIComponent(letters.topic)}`, title: letters.topic },
+    letters.countedPartitions === letters.partitions ? '' : 'at least ', number(letters.count));
 
 /** @param {string} group */
 async function shareSettings(group) {

@@ -1,6 +1,7 @@
 package io.millrace.monitoring.metrics;
 
 import io.millrace.broker.activity.BrokerActivity;
+import io.millrace.broker.api.share.DeadLetterCounter;
 import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.share.SharePartitions;
@@ -63,6 +64,7 @@ public final class BrokerMetrics {
                 new ListenerMetrics(network),
                 new LagMetrics(clients.groups(), clients.lag()),
                 new ShareGroupMetrics(clients.shares()),
+                new DeadLetterMetrics(clients.deadLetters()),
                 new ClientMetrics(clients.pushed()),
                 clients.registry());
     }
@@ -78,6 +80,7 @@ public final class BrokerMetrics {
             CoordinatedGroups groups,
             ConsumerLag lag,
             SharePartitions shares,
+            DeadLetterCounter deadLetters,
             PushedMetrics pushed,
             RegistryMetrics registry) {}
 

@@ -1,12 +1,9 @@
 package io.millrace.rest.queue;
 
-import com.google.common.collect.ImmutableMap;
 import io.millrace.broker.api.share.SettleRecordsOperation.Settlement;
 import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.formats.RecordFields;
 import io.millrace.protocol.records.FetchedBatches;
-import io.millrace.rest.poll.RecordArray;
-import io.millrace.rest.poll.RecordPrinter;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
@@ -66,7 +63,9 @@ final class LockedRecords {
 
                     @Override
                     public long heapBytes(long recordBytes, long headerBytes) {
-                        return recordBytes > JOB_BYTES_MAX + LENGTH_BYTES_MAX ? 0 : response.heapBytes(recordBytes, headerBytes);
+                        return recordBytes > JOB_BYTES_MAX + LENGTH_BYTES_MAX
+                                ? 0
+                                : response.heapBytes(recordBytes, headerBytes);
                     }
                 });
         try {
@@ -103,7 +102,8 @@ final class LockedRecords {
         problem = reason;
         for (RecordBatch batch : records.batches()) {
             if (batch.lastOffset() >= from) {
-                unreadable.addAll(attempts.subMap(from, true, batch.lastOffset(), true).keySet());
+                unreadable.addAll(
+                        attempts.subMap(from, true, batch.lastOffset(), true).keySet());
                 return;
             }
         }

@@ -43,8 +43,12 @@ public final class QueueRoutes {
                 PATH + "receive",
                 Sets.union(Set.of("topic", "wait", "limit"), RecordPrinter.PARAMETERS),
                 call -> receive(call, pool, memberships)));
+        routes.add(new RestRoute("GET", PATH + "depth", Set.of("topic"), DepthRequest::start));
         ACTIONS.forEach((name, type) -> routes.add(new RestRoute(
-                "POST", PATH + name, SettleRequest.parameters(type), call -> new SettleRequest(call, memberships, type).start())));
+                "POST",
+                PATH + name,
+                SettleRequest.parameters(type),
+                call -> new SettleRequest(call, memberships, type).start())));
         return routes;
     }
 

@@ -66,7 +66,8 @@ final class ReceiveRequest implements PollSteps.Task {
         var printer = new RecordPrinter(topic, call.query(), call::registry);
         this.records = new RecordArray(
                 call.query().number("limit", 1, LIMIT_MAX).orElse(1L).intValue());
-        this.jobs = new ReceivedJobs(records, printer, call.sources().settings().attempts().of(call.image(), group));
+        this.jobs = new ReceivedJobs(
+                records, printer, call.sources().settings().attempts().of(call.image(), group));
         this.steps = new PollSteps(call, pool, this);
     }
 
@@ -119,10 +120,12 @@ final class ReceiveRequest implements PollSteps.Task {
                 problem = Optional.of(RecordPrinter.retriable(e));
             }
         }
-        return problem.map(e -> e instanceof ThrottledException ? RestException.of(e) : new RestException(
-                503,
-                "Cannot receive from all partitions of " + topic + ": " + e.getMessage()
-                        + ". If that lasts, see 'millrace doctor'"));
+        return problem.map(e -> e instanceof ThrottledException
+                ? RestException.of(e)
+                : new RestException(
+                        503,
+                        "Cannot receive from all partitions of " + topic + ": " + e.getMessage()
+                                + ". If that lasts, see 'millrace doctor'"));
     }
 
     private void fetchFromLeader(QueueTopic queue, List<Integer> partitions) throws IOException {
@@ -141,7 +144,8 @@ final class ReceiveRequest implements PollSteps.Task {
             ShareFetchResponseData response = fetch.join();
             List<PartitionData> fetched = QueueTopic.partitions(response);
             ifUnsent.add(() -> {
-                var _ = settle(leader, locked.stream().flatMap(LockedRecords::unsent).toList(), "");
+                var _ = settle(
+                        leader, locked.stream().flatMap(LockedRecords::unsent).toList(), "");
             });
             lockMs = Math.max(lockMs, response.acquisitionLockTimeoutMs());
             for (int i = 0; i < locked.size(); i++) {
@@ -159,7 +163,8 @@ final class ReceiveRequest implements PollSteps.Task {
             var settled = locks.thenCompose(locked -> Futures.allOf(
                     locked.stream().map(each -> settleLeftOut(leader, each)).toList()));
             if (isAnswered) { // otherwise the worker's next request could miss the records that are given back
-                settled.completeOnTimeout(null, FURTHER_LEADER_MS, TimeUnit.MILLISECONDS).join();
+                settled.completeOnTimeout(null, FURTHER_LEADER_MS, TimeUnit.MILLISECONDS)
+                        .join();
             }
         }
     }
@@ -181,7 +186,9 @@ final class ReceiveRequest implements PollSteps.Task {
             return CompletableFuture.completedFuture(null);
         }
         return call.requests()
-                .call(SettleRecordsOperation.TYPE, new SettleRecordsOperation.Request(leader, group, settlements, reason))
+                .call(
+                        SettleRecordsOperation.TYPE,
+                        new SettleRecordsOperation.Request(leader, group, settlements, reason))
                 .handle((_, failure) -> {
                     if (failure != null) {
                         LOG.debug("Cannot give back records of the group {}. Their locks will expire", group, failure);

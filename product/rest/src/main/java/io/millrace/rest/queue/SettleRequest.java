@@ -58,8 +58,8 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
         call.requests().require(AclOperation.READ, ResourceType.GROUP, group());
         return call.http().wholeBody(BODY_BYTES_MAX).thenApply(this::decision).thenCompose(decision -> {
             ClusterImage image = call.image();
-            boolean knowsAll =
-                    decision.receipts().stream().allMatch(receipt -> topic(image, receipt).isPresent());
+            boolean knowsAll = decision.receipts().stream()
+                    .allMatch(receipt -> topic(image, receipt).isPresent());
             return knowsAll
                     ? settle(image, decision)
                     : call.sources().metadata().latest().thenCompose(latest -> settle(latest, decision));
@@ -73,7 +73,8 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
             JsonNode json = JSON.readTree(body);
             JsonNode listed = json.path("receipts");
             boolean hasReason = takesReason(type) && json.path("reason").isTextual();
-            boolean hasOtherContent = json.isTextual() || json.size() > (listed.isArray() ? 1 : 0) + (hasReason ? 1 : 0);
+            boolean hasOtherContent =
+                    json.isTextual() || json.size() > (listed.isArray() ? 1 : 0) + (hasReason ? 1 : 0);
             reason = hasReason ? json.path("reason").asText() : reason;
             listed.forEach(receipt -> texts.add(receipt.asText()));
             if (hasOtherContent || (texts.isEmpty() && !listed.isArray()) || texts.size() > ReceiveRequest.LIMIT_MAX) {
@@ -138,11 +139,13 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
                 });
     }
 
-    private CompletableFuture<Void> settleAt(int leader, List<Receipt> receipts, String reason, Map<Receipt, RestException> failures) {
+    private CompletableFuture<Void> settleAt(
+            int leader, List<Receipt> receipts, String reason, Map<Receipt, RestException> failures) {
         var request = new SettleRecordsOperation.Request(
                 leader,
                 group(),
-                receipts.stream().map(receipt -> receipt.settlement(type)).toList(), reason);
+                receipts.stream().map(receipt -> receipt.settlement(type)).toList(),
+                reason);
         CompletableFuture<SettleRecordsOperation.Response> response = leader == PartitionImage.NO_LEADER
                 ? CompletableFuture.failedFuture(Errors.LEADER_NOT_AVAILABLE.exception())
                 : call.untilFenced(leader, call.requests().call(SettleRecordsOperation.TYPE, request));

@@ -1,6 +1,7 @@
 package io.millrace.compat.faults;
 
 import static io.millrace.compat.JavaClients.done;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
@@ -119,6 +120,23 @@ final class AlertFaults implements AutoCloseable {
             done(admin.alterConsumerGroupOffsets(group, Map.of(UNREPLICATED, new OffsetAndMetadata(offset)))
                     .all());
         }
+    }
+
+    /** Rejects the job of a new queue. Without its dead-letter topic, the job is dropped. */
+    void rejectJob(String queue, boolean hasDeadLetterTopic) throws Exception {
+        StartedBroker broker = cluster.broker(0);
+        assertThat(broker.millrace("queue", "create", queue, "--topic", queue).exitCode())
+                .isZero();
+        if (!hasDeadLetterTopic) {
+            try (Admin admin = cluster.clients().admin()) {
+                done(admin.deleteTopics(List.of("dlq." + queue)).all());
+            }
+            cluster.awaitMetadata();
+        }
+        write(queue, 1, 10);
+        assertThat(broker.millrace("consume", queue, "--share", queue, "--reject", "--count", "1")
+                        .exitCode())
+                .isZero();
     }
 
     void sendTooLargeRecord() {

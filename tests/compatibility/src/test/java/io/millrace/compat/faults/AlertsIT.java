@@ -56,6 +56,8 @@ class AlertsIT {
     private static final List<List<Case>> STAGES = List.of(
             List.of(
                     new Case(faults -> faults.commit("stopped", 0), "group='stopped'", "ConsumerBehind"),
+                    new Case(faults -> faults.rejectJob("kept", true), "group='kept'", "DeadLetters"),
+                    new Case(faults -> faults.rejectJob("lost", false), "job='millrace'", "DeadLettersDropped"),
                     new Case(NOTHING, AlertFaults::sendTooLargeRecord, "api='Produce'", List.of("RequestErrors")),
                     new Case(
                             AlertFaults::addUnknownHistory,

@@ -145,9 +145,9 @@ public record DescribeShareGroupOffsetsHandler(ShareGroupOffsets offsets)
     private static DescribeShareGroupOffsetsResponsePartition response(Found found, @Nullable Latest latest) {
         DescribeShareGroupOffsetsResponsePartition response = new DescribeShareGroupOffsetsResponsePartition()
                 .setPartitionIndex(found.partition().partition());
-        if (latest != null && latest.error() != Errors.NONE) {
-            return response.setErrorCode(latest.error().code())
-                    .setErrorMessage(latest.error().message());
+        Errors error = latest == null ? found.result().error() : latest.error();
+        if (error != Errors.NONE) {
+            return response.setErrorCode(error.code()).setErrorMessage(error.message());
         }
         ShareState state = found.result().state();
         long lag = latest == null ? UNKNOWN_LAG : latest.offset() - state.startOffset() - state.finishedCount();

@@ -4,11 +4,13 @@ import io.millrace.broker.api.share.ListDeadLettersOperation.Letters;
 import io.millrace.broker.api.share.ListDeadLettersOperation.Page;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.RedriveCounts;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.ApiException;
 
@@ -26,8 +28,13 @@ public final class GroupRedrive {
     private final Set<String> problems = new LinkedHashSet<>();
     private RedriveCounts total = RedriveCounts.NONE;
 
-    /** @param problems says why letters remain or records are missing, for the first partitions */
-    public record Result(RedriveCounts counts, List<String> problems) {}
+    private long expired;
+
+    /**
+     * @param expired letters that were deleted before a redrive has reached them
+     * @param problems says why letters remain or records are missing, for the first partitions
+     */
+    public record Result(RedriveCounts counts, long expired, List<String> problems) {}
 
     /** @param topics selects letters by the topic of their records */
     public GroupRedrive(OperationClient operations, String group, Predicate<String> topics, boolean isDryRun) {
@@ -52,12 +59,20 @@ public final class GroupRedrive {
                                 group, each.source(), page.topicId(), partition, each.letters(), isDryRun)));
                     }
                 }
+                expired += page.expired();
                 partitions = page.partitions();
                 next = page.nextOffset();
                 end = page.endOffset();
             }
         }
-        return new Result(total, problems.stream().limit(PROBLEMS_MAX).toList());
+        List<String> listed = problems.stream().limit(PROBLEMS_MAX).collect(Collectors.toCollection(ArrayList::new));
+        if (expired > 0) {
+            listed.addFirst(
+                    "Retention or a purge has deleted letters from the dead-letter topic before a redrive: up to "
+                            + expired
+                            + ". Their records do not return. 'millrace group reset' delivers all records from an offset on again.");
+        }
+        return new Result(total, expired, listed);
     }
 
     private RedriveCounts send(RedriveOperation.Request request) {

@@ -40,12 +40,21 @@ public record ListDeadLettersOperation(ShareRequests requests)
     public record Request(String group, int partition, long offset, long endOffset) {}
 
     /** @param topicId empty if the letters have none, and the topic does not exist */
-    public record Source(String topic, String topicId, int partition) {}
+    public record Source(String topic, String topicId, int partition) {
+        boolean isIn(TopicImage image) {
+            return topicId.equals(image.id().toString()) && image.hasPartition(partition);
+        }
+    }
 
     public record Letters(Source source, List<Letter> letters) {}
 
-    /** The id, the number of partitions and the offsets are those of the dead-letter topic. */
-    public record Page(String topicId, int partitions, long nextOffset, long endOffset, List<Letters> bySource) {}
+    /**
+     * The id, the number of partitions and the offsets are those of the dead-letter topic.
+     *
+     * @param expired on the first page, the letters that were deleted before a redrive has reached them. They may belong to other groups
+     */
+    public record Page(
+            String topicId, int partitions, long nextOffset, long endOffset, List<Letters> bySource, long expired) {}
 
     @Override
     public OperationType<Request, Page> type() {
@@ -96,16 +105,36 @@ public record ListDeadLettersOperation(ShareRequests requests)
                         + ". 'millrace queue create' sets one up."));
         LedLog log = LedLog.of(requests.replicas(), name, request.partition());
         long end = Math.min(request.endOffset(), log.committedEnd());
-        long next = Math.max(request.offset(), log.log().logStartOffset());
-        var page = new PageContents(request.group(), requests.image().get());
+        long start = log.log().logStartOffset();
+        Scan scan = scan(log, request.group(), requests.image().get(), Math.max(request.offset(), start), end);
+        CompletableFuture<Long> handled = request.offset() == 0 && start > 0
+                ? requests.partitions()
+                        .redrivePositions(request.group(), topic.id(), request.partition())
+                        .highest()
+                : CompletableFuture.completedFuture(start);
+        return handled.thenApply(position -> new Page(
+                topic.id().toString(),
+                topic.partitions().size(),
+                scan.nextOffset(),
+                end,
+                scan.bySource(),
+                Math.max(0, start - position)));
+    }
+
+    record Scan(long nextOffset, List<Letters> bySource) {}
+
+    /** Reads one page of the letters of a group. Blocks. */
+    static Scan scan(LedLog log, String group, ClusterImage image, long from, long end) throws IOException {
+        var page = new PageContents(group, image);
+        long next = from;
         while (next < end && page.hasRoom()) {
             next = log.readBatch(next, record -> record.offset() < end && page.offer(record));
         }
-        List<Letters> found = page.letters.entrySet().stream()
-                .map(each -> new Letters(each.getKey(), each.getValue()))
-                .toList();
-        return CompletableFuture.completedFuture(
-                new Page(topic.id().toString(), topic.partitions().size(), next, end, found));
+        return new Scan(
+                next,
+                page.letters.entrySet().stream()
+                        .map(each -> new Letters(each.getKey(), each.getValue()))
+                        .toList());
     }
 
     /** Collects the letters of one group. The topic can also have those of others, and any record that a producer has sent. */

@@ -172,7 +172,8 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
                         member.memberId(),
                         Math.min(bytesLeft, PARTITION_BYTES_MAX),
                         (int) recordsLeft,
-                        request.shareAcquireMode() == RECORD_LIMIT_MODE, !locked.isEmpty());
+                        request.shareAcquireMode() == RECORD_LIMIT_MODE,
+                        !locked.isEmpty());
             } catch (CorruptRecordException damaged) {
                 response.failed(key, DamagedReads.error(partition, damaged));
                 partitions.removeLast(); // it would wake the fetch at once, for the same records

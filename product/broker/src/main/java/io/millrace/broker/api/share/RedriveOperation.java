@@ -111,7 +111,8 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests, L
     /** A position behind the end of the dead-letter topic would make later redrives skip the letters up to it. */
     private void requireWritten(Request request) {
         var id = new TopicPartition(letterTopic(request), request.letterPartition());
-        LatestOffsets.Latest end = Objects.requireNonNull(ends.of(List.of(id)).join().get(id));
+        LatestOffsets.Latest end =
+                Objects.requireNonNull(ends.of(List.of(id)).join().get(id));
         end.error().maybeThrow();
         if (request.letters().stream().anyMatch(letter -> letter.offset() >= end.offset())) {
             throw Errors.INVALID_REQUEST.exception("The request names a letter that " + id + " does not have.");
@@ -119,12 +120,7 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests, L
     }
 
     private boolean exists(Source source) {
-        return requests.image()
-                .get()
-                .topic(source.topic())
-                .filter(topic -> source.topicId().equals(topic.id().toString()))
-                .filter(topic -> topic.hasPartition(source.partition()))
-                .isPresent();
+        return requests.image().get().topic(source.topic()).filter(source::isIn).isPresent();
     }
 
     private Uuid letterTopicId(Request request) {

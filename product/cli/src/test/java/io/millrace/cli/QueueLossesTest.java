@@ -1,0 +1,360 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.broker.api.share.ListDeadLettersOperation;
+import io.millrace.broker.api.share.RedriveOperation;
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.coordinator.share.delivery.Redrive.Letter;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.server.BrokerServer;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.admin.ScramCredentialInfo;
+import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Checks that a queue shows its backlog, its dead letters and the states in which it drops jobs. A group has the name of its topic. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("system")
+class QueueLossesTest {
+    private static final String LETTER_TOPIC = "errors.deadletterqueue.topic.name";
+
+    private final HttpClient http = HttpClient.newHttpClient();
+    private Path data;
+    private BrokerServer broker;
+    private InProcessCommands commands;
+
+    @BeforeAll
+    void start(@TempDir Path directory, @TempDir Path bucket) throws IOException {
+        data = directory;
+        broker = InProcessCommands.broker(
+                data,
+                Map.of(
+                        "listen", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
+                        "super.users", "User:ANONYMOUS",
+                        "num.partitions", "1",
+                        "http.listen", "127.0.0.1:0",
+                        "metrics.listen", "0",
+                        "remote.storage.url", "file://" + bucket,
+                        "remote.log.manager.task.interval.ms", "200",
+                        "log.retention.check.interval.ms", "200",
+                        "group.share.assignment.interval.ms", "0"));
+        commands = new InProcessCommands("--timeout 60 --bootstrap " + address("PLAINTEXT"));
+        addUser("worker");
+        commands.run("acl add --user worker --all --topic * --group *");
+    }
+
+    @AfterAll
+    void stop() {
+        http.close();
+        broker.close();
+    }
+
+    @Test
+    void showsTheBacklogBeforeTheFirstWorkerAndKeepsOffsetsWhenCreatedAgain() {
+        commands.run("topic create early");
+        send("early", 4);
+        deleteBefore("early", 1);
+
+        commands.run("queue create early --topic early --lock 20m");
+
+        assertThat(commands.run("group describe early")).containsPattern("early +0 +1 +3 +0 ");
+        awaitMetric("millrace_consumer_lag_records{group=\"early\",topic=\"early\"} 3.0");
+        commands.run("group reset early --from 3");
+        commands.run("queue create early --topic early");
+        JsonNode job = post("queues/early/receive?wait=50s&topic=early", "");
+        assertThat(job.at("/records/0/offset").asInt()).isEqualTo(3);
+        assertThat(job.get("lockMs").asInt()).isEqualTo(1_200_000);
+        assertThat(commands.run(ExitCode.FAILED, "queue create early --lock 2h"))
+                .contains("3600000");
+    }
+
+    @Test
+    void countsTheLettersOfOneGroupUntilTheyAreRedrivenOrDeleted() {
+        commands.run("topic create counted --partitions 2");
+        commands.run("queue create counted --topic counted");
+        commands.run("queue create other --topic counted --dead-letters dlq.counted");
+        post("topics/counted/records?format=lines&partition=0", "a\nb\n");
+        post("topics/counted/records?partition=1", "c");
+        settle("other", "counted", "reject", 1);
+        awaitLetters("other", 1);
+        settle("counted", "counted", "reject", 3);
+
+        awaitLetters("counted", 3);
+        assertThat(commands.run("doctor --group counted --observe 1"))
+                .contains("Dead letters of group counted in topic dlq.counted: 3.");
+        awaitMetric("millrace_share_group_dead_letter_records{group=\"counted\",topic=\"dlq.counted\"} 3.0");
+
+        assertThat(commands.run("queue redrive counted"))
+                .contains("Gave 3 records")
+                .doesNotContain("deleted");
+        awaitLetters("counted", 0);
+        awaitLetters("other", 1);
+        settle("counted", "counted", "reject", 2);
+        awaitLetters("counted", 2);
+
+        deleteBefore("dlq.counted", 4);
+        assertThat(commands.run("queue redrive counted --dry-run"))
+                .contains("this gives 2 records")
+                .doesNotContain("deleted");
+        deleteBefore("dlq.counted", 5);
+        awaitLetters("counted", 1);
+        assertThat(commands.run("queue redrive counted")).contains("Gave 1 record", "before a redrive: up to 1.");
+    }
+
+    @Test
+    void lettersStayAsLongAsTheirJobs() {
+        commands.run("topic create lasting -c retention.ms=900000000");
+
+        assertThat(commands.run("queue create lasting --topic lasting")).doesNotContain("expire");
+
+        commands.run("config set --topic lasting retention.ms=-1");
+        String warning = "expire after 900000000 ms, before their jobs in topic lasting";
+        assertThat(commands.run("queue create lasting --topic lasting")).contains(warning);
+        assertThat(commands.run("doctor --group lasting --observe 1"))
+                .contains(warning, "--topic dlq.lasting retention.ms=-1");
+    }
+
+    @Test
+    void doctorNamesTheStatesInWhichJobsAreDropped() {
+        String doctor = "doctor --group lossy --observe 1";
+        commands.run("queue create lossy --topic lossy");
+        assertThat(commands.run(doctor)).containsPattern("ok +retention").containsPattern("ok +dead letters");
+
+        commands.run("config set --topic lossy cleanup.policy=compact,delete retention.bytes=5000000");
+        commands.run("config set --topic dlq.lossy retention.bytes=7000000 errors.deadletterqueue.group.enable=false");
+        assertThat(commands.run(ExitCode.FAILED, doctor))
+                .contains(
+                        "unfinished jobs of group lossy when a later record has their key",
+                        "unfinished jobs of group lossy when a partition exceeds 5000000 bytes",
+                        "dead letters of group lossy when a partition exceeds 7000000 bytes",
+                        "Group lossy drops the jobs that it gives up",
+                        "errors.deadletterqueue.group.enable=true");
+        commands.run("topic delete dlq.lossy --yes");
+        assertThat(commands.run(ExitCode.FAILED, "doctor")).contains("Group lossy drops", "It does not exist");
+        assertThat(commands.run("group describe lossy")).contains("New ones are dropped");
+
+        commands.run("config set --group lossy share.auto.offset.reset=latest " + LETTER_TOPIC + '=');
+        assertThat(commands.run(doctor)).contains("without a dead-letter topic", "that a new partition gets");
+    }
+
+    @Test
+    void doctorWarnsBeforeRetentionDeletesABacklog() {
+        commands.run("queue create old --topic old");
+        try (var producer = new KafkaProducer<>(
+                Map.<String, Object>of("bootstrap.servers", address("PLAINTEXT")),
+                new StringSerializer(),
+                new StringSerializer())) {
+            var _ = producer.send(new ProducerRecord<>(
+                    "old", 0, System.currentTimeMillis() - Duration.ofDays(4).toMillis(), null, "job"));
+        }
+
+        assertThat(commands.run(ExitCode.FAILED, "doctor --group old --observe 1"))
+                .containsPattern("group old has waited \\d+ ms, but topic old deletes it after 604800000 ms");
+    }
+
+    @Test
+    void undeleteKeepsAcceptedJobsFinishedOrWarns() {
+        commands.run("queue create paid --topic paid");
+        send("paid", 2);
+        settle("paid", "paid", "accept", 1);
+        commands.run("topic delete paid --yes");
+        InProcessCommands.eventually(
+                () -> assertThat(commands.run("group describe paid")).contains("not read any partition"));
+
+        assertThat(commands.run("topic undelete paid")).doesNotContain("Share groups");
+
+        assertThat(commands.run("group describe paid")).containsPattern("paid +0 +1 +1 ");
+        assertThat(post("queues/paid/receive?wait=50s&limit=9&topic=paid", "").findValuesAsText("offset"))
+                .containsExactly("1");
+        commands.run("topic delete paid --yes");
+        assertThat(commands.run("topic undelete paid --as paid2")).contains("can get accepted jobs again");
+    }
+
+    @Test
+    void receiveWaitsForJobsInTieredStorage() {
+        commands.run(
+                "topic create cold -c remote.storage.enable=true -c segment.bytes=1048576 -c local.retention.bytes=1");
+        for (int i = 0; i < 3; i++) {
+            post("topics/cold/records", "x".repeat(600_000));
+        }
+        InProcessCommands.eventually(() -> assertThat(data.resolve("topics/cold-0/00000000000000000000.log"))
+                .doesNotExist());
+
+        assertThat(post("queues/cold/receive?topic=cold", "").findValuesAsText("offset"))
+                .containsExactly("0");
+    }
+
+    @Test
+    void directingDeadLettersNeedsTheRightsToCopyThem() throws Exception {
+        commands.run("queue create red --topic red");
+        commands.run("config set --group red errors.deadletterqueue.copy.record.enable=false");
+        addUser("tuner");
+        commands.run("acl add --user tuner --alter-configs --group red");
+        try (ClusterAdmin tuner = login("tuner")) {
+            configure(tuner, "share.delivery.count.limit", "3");
+            configure(tuner, LETTER_TOPIC, "dlq.red");
+            assertThatThrownBy(() -> configure(tuner, LETTER_TOPIC, "dlq.blue"))
+                    .hasCauseInstanceOf(GroupAuthorizationException.class);
+
+            commands.run("acl add --user tuner --read --group red");
+            assertThatThrownBy(() -> configure(tuner, LETTER_TOPIC, "dlq.blue"))
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+            assertThatThrownBy(() -> configure(tuner, "errors.deadletterqueue.copy.record.enable", "true"))
+                    .hasCauseInstanceOf(TopicAuthorizationException.class);
+
+            commands.run("acl add --user tuner --write --topic dlq.blue");
+            configure(tuner, LETTER_TOPIC, "dlq.blue");
+        }
+    }
+
+    @Test
+    void redriveRefusesALetterThatDoesNotExistOrTheUserMayNotRead() {
+        commands.run("queue create real --topic real");
+        send("real", 1);
+        settle("real", "real", "reject", 1);
+        awaitLetters("real", 1);
+        addUser("limited");
+        commands.run("acl add --user limited --read --group real --topic real");
+        try (ClusterAdmin worker = login("worker");
+                ClusterAdmin limited = login("limited")) {
+            var page =
+                    worker.call(ListDeadLettersOperation.TYPE, new ListDeadLettersOperation.Request("real", 0, 0, 9));
+            var invented = new RedriveOperation.Request(
+                    "real", page.bySource().getFirst().source(), page.topicId(), 0, List.of(new Letter(1, 7)), false);
+
+            assertThatThrownBy(() -> limited.call(RedriveOperation.TYPE, invented))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            assertThatThrownBy(() -> worker.call(RedriveOperation.TYPE, invented))
+                    .hasMessageContaining("does not have");
+        }
+        assertThat(commands.run("queue redrive real")).contains("Gave 1 record");
+    }
+
+    private static void configure(Admin admin, String key, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, "red"), List.of(change)))
+                .all()
+                .get();
+    }
+
+    private String address(String listener) {
+        return "127.0.0.1:"
+                + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
+    }
+
+    private Admin admin() {
+        return Admin.create(Map.<String, Object>of("bootstrap.servers", address("PLAINTEXT")));
+    }
+
+    private void deleteBefore(String topic, long offset) {
+        try (Admin admin = admin()) {
+            var _ = AdminCommand.await(
+                    admin.deleteRecords(Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(offset)))
+                            .all());
+        }
+    }
+
+    private void addUser(String name) {
+        try (Admin admin = admin()) {
+            var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
+            var _ = AdminCommand.await(admin.alterUserScramCredentials(
+                            List.of(new UserScramCredentialUpsertion(name, credential, "secret")))
+                    .all());
+        }
+    }
+
+    private ClusterAdmin login(String user) {
+        return new ClusterAdmin(Map.of(
+                "bootstrap.servers",
+                address("SASL_PLAINTEXT"),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "SCRAM-SHA-256",
+                "sasl.jaas.config",
+                ScramLoginModule.class.getName() + " required username=" + user + " password=secret;"));
+    }
+
+    private void awaitLetters(String group, int count) {
+        InProcessCommands.eventually(() -> assertThat(commands.run("group describe " + group))
+                .containsPattern("Dead letters in \\S+: " + count + "\n"));
+    }
+
+    private void awaitMetric(String sample) {
+        URI metrics = URI.create(
+                "http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics");
+        InProcessCommands.eventually(
+                () -> assertThat(call(HttpRequest.newBuilder(metrics))).contains(sample));
+    }
+
+    private void send(String topic, int count) {
+        post("topics/" + topic + "/records?format=lines", "job\n".repeat(count));
+    }
+
+    private void settle(String group, String topic, String action, int count) {
+        for (int i = 0; i < count; i++) {
+            JsonNode job = post("queues/" + group + "/receive?wait=50s&topic=" + topic, "");
+            post(
+                    "queues/" + group + '/' + action + "?receipt="
+                            + job.at("/records/0/receipt").asText(),
+                    "");
+        }
+    }
+
+    private JsonNode post(String path, String body) {
+        URI uri = URI.create(broker.httpUrl().orElseThrow() + "/v1/" + path);
+        String login = Base64.getEncoder().encodeToString("worker:secret".getBytes(StandardCharsets.UTF_8));
+        try {
+            return new JsonMapper()
+                    .readTree(call(HttpRequest.newBuilder(uri)
+                            .header("Authorization", "Basic " + login)
+                            .POST(HttpRequest.BodyPublishers.ofString(body))));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private String call(HttpRequest.Builder request) {
+        var response = http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofString())
+                .join();
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
+        return response.body();
+    }
+}

@@ -49,8 +49,8 @@ public final class SharePartitions {
         return environment.settings(groupId);
     }
 
-    public RedrivePositions redrivePositions(String groupId, Uuid letterTopicId, int letterPartition) {
-        return new RedrivePositions(environment, groupId, letterTopicId, letterPartition);
+    public ShareEnvironment environment() {
+        return environment;
     }
 
     public DeadLetterCounts deadLetterCounts() {

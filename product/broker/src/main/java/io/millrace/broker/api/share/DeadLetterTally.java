@@ -3,7 +3,6 @@ package io.millrace.broker.api.share;
 import io.millrace.broker.api.share.ListDeadLettersOperation.Letters;
 import io.millrace.broker.api.share.ListDeadLettersOperation.Source;
 import io.millrace.broker.lag.Await;
-import io.millrace.broker.share.RedrivePositions;
 import io.millrace.coordinator.share.delivery.Redrive.Letter;
 import io.millrace.metadata.ClusterImage;
 import java.io.IOException;

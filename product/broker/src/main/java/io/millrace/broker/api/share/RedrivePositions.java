@@ -1,6 +1,8 @@
-package io.millrace.broker.share;
+package io.millrace.broker.api.share;
 
 import io.millrace.broker.api.Futures;
+import io.millrace.broker.share.AssignmentCheck;
+import io.millrace.broker.share.ShareEnvironment;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.metadata.ClusterImage;
@@ -18,9 +20,9 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsResponseData.Des
 import org.apache.kafka.common.protocol.Errors;
 
 /** Reads how far the redrives of a share group have come in a partition of its dead-letter topic. Futures fail with the exception of a Kafka error. */
-public record RedrivePositions(ShareEnvironment environment, String group, Uuid letterTopicId, int letterPartition) {
+record RedrivePositions(ShareEnvironment environment, String group, Uuid letterTopicId, int letterPartition) {
     /** Returns the offset of the first letter that a partition of records has not handled; empty if the group does not read that partition. */
-    public CompletableFuture<OptionalLong> of(TopicImage topic, int partition) {
+    CompletableFuture<OptionalLong> of(TopicImage topic, int partition) {
         // Only a read has the positions. It fences no leader that the metadata has not replaced.
         var read = new ShareStateRequest.Read(
                 new SharePartitionKey(group, topic.id(), partition),
@@ -35,7 +37,7 @@ public record RedrivePositions(ShareEnvironment environment, String group, Uuid 
     }
 
     /** Returns the highest position of all partitions of the group, or 0. */
-    public CompletableFuture<Long> highest() {
+    CompletableFuture<Long> highest() {
         ClusterImage image = environment.image().get();
         int coordinator = AssignmentCheck.coordinator(image, group);
         if (coordinator == PartitionImage.NO_LEADER) {

@@ -95,7 +95,8 @@ public final class DeadLetterCounter {
             boolean isComplete = entry.tally()
                     .update(
                             LedLog.of(requests.replicas(), topic, key.partition()),
-                            new RedrivePositions(requests.partitions().environment(), key.group(), key.topicId(), key.partition()),
+                            new RedrivePositions(
+                                    requests.partitions().environment(), key.group(), key.topicId(), key.partition()),
                             requests.image().get(),
                             deadlineNanos);
             return new Count(entry.tally().count(), isComplete);

@@ -108,7 +108,8 @@ public record ListDeadLettersOperation(ShareRequests requests)
         long start = log.log().logStartOffset();
         Scan scan = scan(log, request.group(), requests.image().get(), Math.max(request.offset(), start), end);
         CompletableFuture<Long> handled = request.offset() == 0 && start > 0
-                ? new RedrivePositions(requests.partitions().environment(), request.group(), topic.id(), request.partition())
+                ? new RedrivePositions(
+                                requests.partitions().environment(), request.group(), topic.id(), request.partition())
                         .highest()
                 : CompletableFuture.completedFuture(start);
         return handled.thenApply(position -> new Page(

@@ -214,7 +214,7 @@ class RecordDecodingTest {
     @CsvSource(delimiter = ';', textBlock = """
             {"amount":1              ; ends too early
             {"amount":1} {}          ; more text follows
-            {"amount":1,"amount":2}  ; Duplicate field 'amount'
+            {"amount":1,"amount":2}  ; the field 'amount' is repeated
             {"amount":true}          ; amount
             tea                      ; Invalid JSON at column
             """)

@@ -15,6 +15,7 @@ import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.DeclaredType;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.JsonProblems;
 import io.millrace.formats.schema.NamedBranch;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -105,10 +106,7 @@ final class PartReader {
                     && part.idHeader(record.headers()) == null;
             return isPlainJson ? copy(bytes, DeclaredType.NONE, record) : decode(bytes, record);
         } catch (JsonProcessingException e) {
-            throw new SchemaMismatchException(
-                    "It is not valid JSON: "
-                            + e.getOriginalMessage().replaceFirst(" \\((start marker|for \\w+ starting) at .*", ""),
-                    e);
+            throw new SchemaMismatchException("It is not valid JSON: " + JsonProblems.describe(e), e);
         } catch (InvalidSchemaException | NumberFormatException e) {
             throw new SchemaMismatchException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {

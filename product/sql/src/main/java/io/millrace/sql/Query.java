@@ -3,6 +3,7 @@ package io.millrace.sql;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.formats.schema.JsonProblems;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -43,7 +44,7 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
                     .readTree(engine.texts("SELECT " + expression + "::VARCHAR").getFirst());
         } catch (JsonProcessingException e) {
             throw new QueryException(
-                    QueryException.Kind.INVALID, "The query is too complex: " + e.getOriginalMessage(), e);
+                    QueryException.Kind.INVALID, "The query is too complex: " + JsonProblems.describe(e), e);
         }
     }
 

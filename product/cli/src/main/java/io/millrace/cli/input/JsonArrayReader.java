@@ -10,6 +10,7 @@ import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import java.io.ByteArrayOutputStream;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -48,14 +49,20 @@ public final class JsonArrayReader implements InputReader {
 
     @Override
     public byte @Nullable [] next() throws IOException {
-        if (parser == null) {
-            parser = factory.createParser(in);
-        }
         try {
-            return next(parser);
+            parser = parser == null ? factory.createParser(in) : parser;
+            return nextOrExplain(parser);
+        } catch (CharConversionException e) {
+            throw RecordFormatException.invalidJson(e);
+        }
+    }
+
+    private byte @Nullable [] nextOrExplain(JsonParser json) throws IOException {
+        try {
+            return next(json);
         } catch (JsonProcessingException e) {
-            boolean isInArray = !parser.getParsingContext().inRoot();
-            place = new InputPlace(parser.currentLocation().getLineNr(), isInArray ? elements + 1 : 0);
+            boolean isInArray = !json.getParsingContext().inRoot();
+            place = new InputPlace(json.currentLocation().getLineNr(), isInArray ? elements + 1 : 0);
             boolean isCutOff =
                     e instanceof JsonEOFException || e.getOriginalMessage().contains("end-of-input");
             throw isCutOff

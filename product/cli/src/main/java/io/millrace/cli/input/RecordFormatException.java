@@ -1,6 +1,6 @@
 package io.millrace.cli.input;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
+import io.millrace.formats.schema.JsonProblems;
 import java.io.Serial;
 
 /** An input line that is not a valid record. The message continues a sentence about the line: "it is longer than 100 bytes". */
@@ -12,10 +12,8 @@ public final class RecordFormatException extends RuntimeException {
         super(message);
     }
 
-    /** Leaves out the parser's advice to enable one of its features. */
-    public static RecordFormatException invalidJson(JsonProcessingException failure) {
-        return new RecordFormatException("it is not valid JSON: "
-                + failure.getOriginalMessage().replaceFirst("(: enable `| \\(not recognized as one since).*", ""));
+    public static RecordFormatException invalidJson(Exception failure) {
+        return new RecordFormatException("it is not valid JSON: " + JsonProblems.describe(failure));
     }
 
     static RecordFormatException tooLong(int maxBytes) {

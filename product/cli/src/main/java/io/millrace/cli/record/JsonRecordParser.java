@@ -20,6 +20,7 @@ import io.millrace.formats.schema.ExactNumbers;
 import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.TimeValues;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
@@ -107,7 +108,7 @@ public final class JsonRecordParser implements RecordParser {
             return chosen.encode(fields.toRecord(defaults));
         } catch (SchemaMismatchException e) {
             throw new RecordFormatException(String.valueOf(e.getMessage()));
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException | CharConversionException e) {
             throw RecordFormatException.invalidJson(e);
         } catch (IOException e) {
             throw new UncheckedIOException("reading JSON from memory", e);

@@ -39,7 +39,7 @@ class JsonArrayReaderTest {
     @Test
     void givesNoAdviceAboutTheParser() throws IOException {
         assertThat(readAll(new JsonArrayReader(stream("[NaN]"), 99)))
-                .containsExactly("Element 1 in line 1: it is not valid JSON: Non-standard token 'NaN'");
+                .containsExactly("Element 1 in line 1: it is not valid JSON: JSON has no number NaN");
     }
 
     @Test

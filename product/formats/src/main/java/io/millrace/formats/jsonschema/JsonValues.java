@@ -10,6 +10,7 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ValueNode;
 import com.fasterxml.jackson.databind.util.ByteBufferBackedInputStream;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.JsonProblems.NumberLimitException;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -112,7 +113,7 @@ final class JsonValues {
         @Override
         public ValueNode numberNode(BigDecimal value) {
             if (value.scale() > EXPONENT_MAX || value.scale() < -EXPONENT_MAX) {
-                throw new NumberFormatException(
+                throw new NumberLimitException(
                         "the exponent of " + SchemaJson.excerpt(value) + " exceeds " + EXPONENT_MAX);
             }
             return super.numberNode(value);

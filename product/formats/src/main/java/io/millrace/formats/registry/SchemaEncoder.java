@@ -4,12 +4,10 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.io.JsonEOFException;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -17,6 +15,7 @@ import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.schema.ExactNumbers;
 import io.millrace.formats.schema.InputNotation;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.JsonProblems;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.SchemaType;
@@ -170,12 +169,10 @@ public final class SchemaEncoder {
         try (JsonParser json = new ExactNumbers(MAPPER.createParser(text))) {
             return MAPPER.readValue(json, JsonNode.class);
         } catch (JacksonException e) {
-            String reason = switch (e) {
-                case JsonEOFException _ -> "it ends too early";
-                case MismatchedInputException _ -> "more text follows the first value";
-                default -> e.getOriginalMessage().replaceFirst(": enable `.*", "");
-            };
-            throw new SchemaMismatchException("Invalid JSON" + place(e.getLocation()) + ": " + reason, e);
+            throw new SchemaMismatchException(
+                    "Invalid JSON" + place(e.getLocation()) + ": " + JsonProblems.describe(e), e);
+        } catch (NumberFormatException e) {
+            throw new SchemaMismatchException("Invalid JSON: " + JsonProblems.describe(e), e);
         } catch (IOException e) {
             throw new UncheckedIOException("reading JSON from memory", e);
         }

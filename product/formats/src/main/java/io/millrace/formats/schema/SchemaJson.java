@@ -61,15 +61,15 @@ public final class SchemaJson {
 
     /** The failure of a reader, as the rest of a sentence about the text. */
     public static String problem(Exception failure) {
-        if (failure instanceof StreamConstraintsException limit) {
-            return "exceeds a limit: " + limit.getOriginalMessage().replaceFirst(", from `.*`", "");
+        if (failure instanceof StreamConstraintsException) {
+            return "exceeds a limit: " + JsonProblems.describe(failure);
         }
         if (failure instanceof JsonProcessingException syntax && syntax.getLocation() != null) {
             JsonLocation place = syntax.getLocation();
-            String reason = syntax.getOriginalMessage().replaceFirst("(?s) \\((start marker|for |bound as).*", "");
+            String reason = JsonProblems.describe(failure);
             return "is not valid JSON at line " + place.getLineNr() + ", column " + place.getColumnNr() + ": " + reason;
         }
-        return "is not valid JSON: " + failure.getMessage();
+        return "is not valid JSON: " + JsonProblems.describe(failure);
     }
 
     public static String pretty(JsonNode json) {

@@ -154,7 +154,7 @@ class AvroSchemaTest {
                 .collect(Collectors.joining(",", "[", "]"));
 
         assertThatThrownBy(() -> parse(deep)).hasMessageContaining("nested more than 100");
-        assertThatThrownBy(() -> parse("[".repeat(100_000))).hasMessageContaining("nesting depth");
+        assertThatThrownBy(() -> parse("[".repeat(100_000))).hasMessageContaining(" levels");
         assertThatThrownBy(() -> parse(manyTypes)).hasMessageContaining("more than 2000 named types");
         assertThatThrownBy(() -> parse(doubling(60, ",'default':{}"))).hasMessageContaining("too large");
     }

@@ -188,7 +188,7 @@ class JsonSchemaTest {
         String wide = "{'allOf':[" + "true,".repeat(JsonLinker.SUBSCHEMAS_MAX) + "true]}";
 
         assertThatThrownBy(() -> parse("{'not':".repeat(101) + "{}" + "}".repeat(101)))
-                .hasMessageContaining("nesting depth");
+                .hasMessageContaining(" levels");
         assertThatThrownBy(() -> parse(chain(5_000, "NEXT", "{}"))).hasMessageContaining("nested more than 100");
         assertThatThrownBy(() -> parse(wide)).hasMessageContaining("more than 20000 subschemas");
     }
@@ -211,7 +211,7 @@ class JsonSchemaTest {
         assertThat(violation(doubling, "1")).contains("too many steps");
         assertThat(violation(failing, "1")).contains("too many steps");
         assertThat(violation(deep, "[".repeat(99) + "]".repeat(99))).contains("too many nested subschemas");
-        assertThat(violation(deep, "[".repeat(101) + "]".repeat(101))).contains("nesting depth");
+        assertThat(violation(deep, "[".repeat(101) + "]".repeat(101))).contains(" levels");
     }
 
     @Test

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryRequest;
+import io.millrace.formats.schema.JsonProblems;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
@@ -138,7 +139,7 @@ public final class SchemaImport {
                 case MIGRATE -> parsed.without("modes");
             };
         } catch (JsonProcessingException e) {
-            throw new MigrationException("A page of the schemas is not JSON: " + e.getOriginalMessage(), e);
+            throw new MigrationException("A page of the schemas is not JSON: " + JsonProblems.describe(e), e);
         }
     }
 

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.formats.schema.JsonProblems;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.registry.state.ErrorCode;
 import io.millrace.registry.state.RegistryException;
@@ -49,7 +50,7 @@ record JsonFields(JsonNode node, ErrorCode error) {
             return MAPPER.readTree(json);
         } catch (JsonProcessingException e) {
             throw new RegistryException(
-                    ErrorCode.BAD_REQUEST, "The body of the request is not valid JSON: " + e.getOriginalMessage(), e);
+                    ErrorCode.BAD_REQUEST, "The body of the request is not valid JSON: " + JsonProblems.describe(e), e);
         }
     }
 

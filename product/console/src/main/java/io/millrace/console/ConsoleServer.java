@@ -17,6 +17,7 @@ import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -137,7 +138,9 @@ public final class ConsoleServer implements AutoCloseable {
     private CompletableFuture<HttpAnswer> guarded(HttpCall call, HttpRoutes routes) {
         boolean change = call.method().equals("POST");
         if (!change && !call.method().equals("GET")) {
-            return error(405, "Only GET and POST are allowed").now();
+            return error(405, "Only GET, HEAD and POST are allowed")
+                    .allowing(List.of("GET", "POST"))
+                    .now();
         }
         Optional<String> rejection =
                 guard.rejection(RequestGuard.Sender.of(call), call.path().startsWith(API), change);

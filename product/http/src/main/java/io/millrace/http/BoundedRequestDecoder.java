@@ -14,6 +14,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.AsciiString;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Queue;
 import java.util.regex.Pattern;
@@ -57,12 +58,15 @@ final class BoundedRequestDecoder extends HttpRequestDecoder {
         if (!encodings.isEmpty() && !String.join(",", encodings).equalsIgnoreCase("chunked")) {
             throw new HttpRefusalException(501, "The only supported Transfer-Encoding is chunked");
         }
+        if (head.headers().getAll("Host").size() > 1) {
+            throw new HttpRefusalException(400, "Invalid request: it has more than one Host header");
+        }
         try {
             // A base URL that ends with a slash gives //subjects, which would parse as a host.
-            URI target = new URI(
+            URI target = new URI(escaped(
                     head.uri().startsWith("//")
                             ? LEADING_SLASHES.matcher(head.uri()).replaceFirst("/")
-                            : head.uri());
+                            : head.uri()));
             if (target.isOpaque() || !target.getRawPath().startsWith("/")) {
                 throw new HttpRefusalException(400, "Invalid URL: the path must start with /");
             }
@@ -73,6 +77,35 @@ final class BoundedRequestDecoder extends HttpRequestDecoder {
                     "Invalid URL: " + e.getReason() + " at index " + e.getIndex()
                             + ". Percent-encode special characters");
         }
+    }
+
+    /**
+     * Escapes what browsers and curl send as it is, and {@link URI} refuses or misreads: some signs, the bytes of UTF-8, and in the query a
+     * percent sign that starts no escape. A character stands for one byte.
+     */
+    private static String escaped(String target) {
+        var result = new StringBuilder(target.length());
+        boolean isInQuery = false;
+        for (int i = 0; i < target.length(); i++) {
+            char each = target.charAt(i);
+            isInQuery |= each == '?';
+            boolean needsEscape = switch (each) {
+                case '"', '<', '>', '\\', '^', '`', '{', '|', '}' -> true;
+                case '[', ']' -> target.startsWith("/"); // an absolute URL can have an IPv6 address
+                case '%' -> isInQuery && !(isHexDigit(target, i + 1) && isHexDigit(target, i + 2));
+                default -> each >= 0x80;
+            };
+            if (needsEscape) {
+                HexFormat.of().toHexDigits(result.append('%'), (byte) each);
+            } else {
+                result.append(each);
+            }
+        }
+        return result.toString();
+    }
+
+    private static boolean isHexDigit(String text, int index) {
+        return index < text.length() && HexFormat.isHexDigit(text.charAt(index));
     }
 
     /** The size of the largest URL with headers so far, for which Netty keeps a buffer. Safe for any thread. */

@@ -1,8 +1,12 @@
 package io.millrace.http;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.utils.Utils;
@@ -15,6 +19,7 @@ public final class HttpAnswer {
     final int status;
     final byte[] body;
     final Map<String, String> headers = new HashMap<>();
+    List<String> challenges = List.of();
 
     @Nullable
     HttpBody stream;
@@ -56,6 +61,22 @@ public final class HttpAnswer {
     /** Adds headers, and returns this response. */
     public HttpAnswer with(Map<String, String> more) {
         headers.putAll(more);
+        return this;
+    }
+
+    /** Adds the header Allow, which a 405 needs, and returns this response. GET includes HEAD. */
+    public HttpAnswer allowing(Collection<String> methods) {
+        Set<String> all = new TreeSet<>(methods);
+        if (all.contains("GET")) {
+            all.add("HEAD");
+        }
+        headers.put("Allow", String.join(", ", all));
+        return this;
+    }
+
+    /** Adds a header WWW-Authenticate for each challenge, because browsers read only one from a header. Returns this response. */
+    public HttpAnswer challenging(List<String> all) {
+        challenges = all;
         return this;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.http;
 
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpUtil;
 import java.io.IOException;
@@ -53,8 +54,10 @@ public final class HttpCall {
         return exchange.head();
     }
 
+    /** GET also for HEAD. The port then sends the response without its body. */
     public String method() {
-        return head().method().name();
+        HttpMethod method = head().method();
+        return (method.equals(HttpMethod.HEAD) ? HttpMethod.GET : method).name();
     }
 
     /** Percent-encoded, and without the prefix under which the routes are mounted. */

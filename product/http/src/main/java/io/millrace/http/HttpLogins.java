@@ -157,6 +157,19 @@ public final class HttpLogins {
         }
     }
 
+    /** The values of WWW-Authenticate for a program whose login has failed: the schemes that the listener accepts (RFC 6750, RFC 7617). */
+    public List<String> challenges(HttpCall call, String realm) {
+        String basic = "Basic realm=\"" + realm + "\", charset=\"UTF-8\"";
+        String bearer = "Bearer realm=\"" + realm + '"';
+        if (!areRequired() || !check().acceptsTokens()) {
+            return List.of(basic);
+        }
+        if (!token(call).isEmpty()) {
+            return List.of(bearer + ", error=\"invalid_token\"");
+        }
+        return check().acceptsPasswords() ? List.of(basic, bearer) : List.of(bearer);
+    }
+
     private CompletableFuture<KafkaPrincipal> remembered(
             HttpCall call,
             CheckedPasswords<Session> cache,

@@ -1,10 +1,9 @@
 package io.millrace.http;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import java.util.regex.Matcher;
@@ -44,7 +43,7 @@ public final class HttpRoutes {
 
     /** @param missing creates the responses with 404 and 405 */
     public CompletableFuture<HttpAnswer> answer(HttpCall call, IntFunction<HttpAnswer> missing) {
-        Set<String> allowed = new TreeSet<>();
+        Set<String> allowed = new HashSet<>();
         for (Route route : routes) {
             Matcher path = route.path().matcher(call.path());
             if (path.matches()) {
@@ -56,8 +55,6 @@ public final class HttpRoutes {
         }
         return allowed.isEmpty()
                 ? missing.apply(404).now()
-                : missing.apply(405)
-                        .with(Map.of("Allow", String.join(", ", allowed)))
-                        .now();
+                : missing.apply(405).allowing(allowed).now();
     }
 }

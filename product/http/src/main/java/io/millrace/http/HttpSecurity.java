@@ -19,6 +19,10 @@ public record HttpSecurity(
 
     /** Checks passwords and tokens with the users and limits of the listener. It may block. */
     public interface LoginCheck {
+        boolean acceptsPasswords();
+
+        boolean acceptsTokens();
+
         /** @throws IOException caused by an {@code AuthenticationException} if the user or the password is wrong */
         void checkPassword(InetAddress client, String user, String password) throws IOException;
 

@@ -74,6 +74,7 @@ final class OutgoingAnswer {
                 .set(DATE, date())
                 .set(CONNECTION, keepsAlive ? HttpHeaderValues.KEEP_ALIVE : HttpHeaderValues.CLOSE);
         answer.headers.forEach(headers::set);
+        answer.challenges.forEach(challenge -> headers.add("WWW-Authenticate", challenge));
         if (keepsAlive) {
             headers.set(
                     KEEP_ALIVE,

@@ -1,5 +1,6 @@
 package io.millrace.http;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URLDecoder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +61,11 @@ class HttpPortTest {
                     "GET",
                     "/say/(?<text>[^/]*)",
                     call -> HttpAnswer.text(200, call.parameter("text")).now())
+            .on(
+                    "GET",
+                    "/query",
+                    call -> HttpAnswer.text(200, URLDecoder.decode(String.valueOf(call.query()), UTF_8))
+                            .now())
             .on("POST", "/whole", call -> call.wholeBody(2 * MB).thenApply(body -> new HttpAnswer(200, TEXT, body)))
             .on("POST", "/echo", call -> new HttpAnswer(200, TEXT, call.body()).now())
             .mount("/path", call -> call.blocking(() -> HttpAnswer.text(200, call.path())))
@@ -170,6 +177,27 @@ class HttpPortTest {
     }
 
     @Test
+    void servesHeadWithTheRouteForGet() throws Exception {
+        RawHttpClient client = open(PATIENT);
+
+        assertThat(client.send("HEAD /say/ab HTTP/1.1||").head()).contains(" 200 ", "Content-Length: 3");
+        assertThat(client.send("HEAD /whole HTTP/1.1||").head()).contains(" 405 ", "Allow: POST|");
+        assertThat(client.send("PUT /say/ab HTTP/1.1||").head()).contains(" 405 ", "Allow: GET, HEAD|");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a==1||b[0]<2", "{\"a\"}^`\\>", "n%2==0", "50%", "Müller€😀"})
+    void acceptsCharactersThatClientsLeaveUnescaped(String query) throws Exception {
+        RawHttpClient client = open(PATIENT);
+
+        client.socket.getOutputStream().write(("GET /query?%41" + query).getBytes(UTF_8));
+
+        assertThat(client.send(" HTTP/1.1||").response()).isEqualTo("200 A" + query);
+        assertThat(client.get("/say/[€]").response()).isEqualTo("200 [€]");
+        assertThat(client.get("http://[::1]/say/a").response()).isEqualTo("200 a");
+    }
+
+    @Test
     void asksForTheBodyIfTheClientExpectsIt() throws Exception {
         RawHttpClient client = open(PATIENT).send("POST /whole HTTP/1.1|Expect: 100-continue|Content-Length: 1||");
 
@@ -203,6 +231,7 @@ class HttpPortTest {
                 Arguments.of(400, "hello||"),
                 Arguments.of(400, "GET /%zz HTTP/1.1||"),
                 Arguments.of(400, "GET a:b HTTP/1.1||"),
+                Arguments.of(400, "GET /say/a HTTP/1.1|Host: a|Host: b||"),
                 Arguments.of(400, post + "Content-Length: -1||"),
                 Arguments.of(400, post + "Content-Length: 1|Content-Length: 2||ab"),
                 Arguments.of(400, post + "Content-Length: 5|Transfer-Encoding: chunked||0||"),

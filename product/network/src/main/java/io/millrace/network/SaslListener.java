@@ -115,11 +115,19 @@ public final class SaslListener implements AutoCloseable {
         return servers;
     }
 
+    public boolean acceptsPasswords() {
+        return !mechanisms.equals(List.of(SaslExchange.OAUTHBEARER));
+    }
+
+    public boolean acceptsTokens() {
+        return mechanisms.contains(SaslExchange.OAUTHBEARER);
+    }
+
     /** Checks a password that did not come over a Kafka connection, with the same users and limits. Fails if it is wrong. */
     public CompletableFuture<SaslExchange> logIn(InetAddress client, String user, String password) {
         ConfiguredUsers configured =
                 mechanisms.contains(SaslExchange.PLAIN) ? servers.configured() : ConfiguredUsers.NONE;
-        if (mechanisms.equals(List.of(SaslExchange.OAUTHBEARER))) {
+        if (!acceptsPasswords()) {
             return refuse(client, new SaslAuthenticationException("The listener accepts no passwords"));
         }
         SaslExchange exchange =
@@ -129,7 +137,7 @@ public final class SaslListener implements AutoCloseable {
 
     /** As {@link #logIn}, with an OAuth token. */
     public CompletableFuture<SaslExchange> logInWithToken(InetAddress client, String token) {
-        return mechanisms.contains(SaslExchange.OAUTHBEARER)
+        return acceptsTokens()
                 ? logIn(
                         client,
                         new SaslExchange(SaslExchange.OAUTHBEARER, servers),

@@ -70,6 +70,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.apache.kafka.common.utils.Utils;
 
@@ -163,6 +164,10 @@ public final class StandaloneBroker implements AutoCloseable {
                 new RegisterBroker(new BrokerRegistration(ID, Uuid.randomUuid(), 0, List.of(endpoint), null, false)));
     }
 
+    public TopicSettings topicSettings(String topic) {
+        return topicSettings(config.topicValues(metadata().image(), topic));
+    }
+
     private static TopicSettings topicSettings(ConfigValues values) {
         LogConfig base = LogConfig.DEFAULTS;
         List<String> policies = values.list(TopicConfig.CLEANUP_POLICY_CONFIG);
@@ -174,7 +179,7 @@ public final class StandaloneBroker implements AutoCloseable {
         var log = new LogConfig(
                 LogConfig.Durability.MEMORY,
                 new LogConfig.Cleanup(policies.contains("delete"), policies.contains("compact"), compaction),
-                base.segmentBytes(),
+                values.intValue(TopicConfig.SEGMENT_BYTES_CONFIG),
                 base.segmentMs(),
                 base.segmentJitterMs(),
                 base.segmentIndexBytes(),
@@ -185,14 +190,16 @@ public final class StandaloneBroker implements AutoCloseable {
                 values.intValue(TopicConfig.MAX_MESSAGE_BYTES_CONFIG),
                 TimestampType.CREATE_TIME,
                 Tiering.OFF);
+        CompressionType codec =
+                values.string(TopicConfig.COMPRESSION_TYPE_CONFIG).equals("lz4") ? CompressionType.LZ4 : null;
         var unchecked = new SchemaRules.Rule(SchemaRules.Depth.NONE, TopicConfigs.Validation.Strategy.TOPIC);
         return new TopicSettings(
                 log,
                 1,
                 Long.MAX_VALUE,
                 Long.MAX_VALUE,
-                null,
-                0,
+                codec,
+                CompressionType.LZ4.defaultLevel(),
                 TopicSettings.ANY_DECOMPRESSED_BYTES,
                 new SchemaRules(unchecked, unchecked));
     }

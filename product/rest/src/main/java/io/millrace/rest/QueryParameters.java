@@ -11,11 +11,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** The query of a URL. Its methods throw a {@link RestException} for invalid input. */
 public final class QueryParameters {
+    private static final Pattern ZONE_OFFSET = Pattern.compile("(:\\d\\d(?:\\.\\d{1,9})?) (\\d\\d:?\\d\\d)$");
+
     private final Map<String, List<byte[]>> values = new HashMap<>();
 
     /** @param encoded with valid escapes; null without a query */
@@ -30,7 +33,8 @@ public final class QueryParameters {
                 throw new RestException(
                         400,
                         "Unknown query parameter '" + parts[0] + "'. This request takes "
-                                + (known.isEmpty() ? "none" : String.join(", ", new TreeSet<>(known))));
+                                + (known.isEmpty() ? "none" : String.join(", ", new TreeSet<>(known)))
+                                + ". Within a value, write & as %26");
             }
         }
     }
@@ -54,6 +58,11 @@ public final class QueryParameters {
 
     public Optional<String> text(String name) {
         return bytes(name).map(value -> utf8(name, value));
+    }
+
+    /** Restores the plus sign of a zone offset, which arrives as a space unless the client has escaped it. */
+    public Optional<String> time(String name) {
+        return text(name).map(text -> ZONE_OFFSET.matcher(text).replaceFirst("$1+$2"));
     }
 
     /** Refuses invalid bytes, because a filter or name with replacement characters would mean something else. */

@@ -102,7 +102,6 @@ public final class RestException extends RuntimeException {
 
     Map<String, String> headers() {
         return switch (status) {
-            case 401 -> Map.of("WWW-Authenticate", "Basic realm=\"millrace\", charset=\"UTF-8\"");
             case 429, 503 -> Map.of("Retry-After", Long.toString(retrySeconds));
             default -> Map.of();
         };

@@ -5,6 +5,7 @@ import io.millrace.http.HttpCall;
 import io.millrace.http.HttpLogins;
 import io.millrace.http.HttpRoutes;
 import io.millrace.http.RequestGuard;
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.ForwardedUser;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
@@ -30,6 +32,9 @@ public final class RestService implements HttpRoutes.Handler {
             "Cross-Origin-Resource-Policy", "same-origin",
             "Cache-Control", "no-store");
 
+    /** Webhooks of CloudEvents send a domain name as their origin. The origin of a page has a scheme, or is "null". */
+    private static final Pattern WEBHOOK_ORIGIN = Pattern.compile("[\\w-]+\\.[\\w.-]+");
+
     private final RestSources sources;
     private final RequestGuard guard;
     private final HttpLogins logins;
@@ -41,6 +46,7 @@ public final class RestService implements HttpRoutes.Handler {
         this.guard = guard;
         this.logins = logins;
 
+        routes.on("GET", "/v1/health/?", _ -> health().now());
         table.forEach(route -> routes.on(route.method(), route.pattern(), call -> serve(route, call)));
     }
 
@@ -59,6 +65,18 @@ public final class RestService implements HttpRoutes.Handler {
         return cors.isEmpty() && !call.method().equals("GET")
                 ? answer
                 : answer.thenApply(each -> each.with(HEADERS_OF_GET).with(cors));
+    }
+
+    /**
+     * Tells a load balancer whether to send requests here. Probes have no login and any Host header, so the response names nothing of the
+     * cluster. Replicas do not count, because every broker passes requests on to the leaders.
+     */
+    private HttpAnswer health() {
+        BrokerRegistration broker =
+                sources.metadata().image().brokers().get(sources.broker().id());
+        return broker != null && broker.active()
+                ? HttpAnswer.json(200, "{\"status\":\"ok\"}")
+                : HttpAnswer.error(503, "This broker is fenced or shutting down. Use another broker");
     }
 
     private static HttpAnswer preflight(HttpCall call) {
@@ -84,7 +102,8 @@ public final class RestService implements HttpRoutes.Handler {
                         login.isDone() ? Runnable::run : call.eventLoop())
                 .exceptionally(failure -> {
                     RestException error = RestException.of(failure);
-                    return route.errors().apply(call, error).with(error.headers());
+                    HttpAnswer answer = route.errors().apply(call, error).with(error.headers());
+                    return error.status() == 401 ? answer.challenging(logins.challenges(call, "millrace")) : answer;
                 });
     }
 
@@ -92,6 +111,11 @@ public final class RestService implements HttpRoutes.Handler {
         String origin = sender.origin();
         if (origin == null) {
             return guard.rejectionOfProgram(sender, userAgent);
+        }
+        if (WEBHOOK_ORIGIN.matcher(origin).matches()) {
+            return guard.rejectionOfProgram(
+                    new RequestGuard.Sender(sender.host(), null, sender.fetchSite(), null, sender.proxied()),
+                    userAgent);
         }
         var asProgram = new RequestGuard.Sender(sender.host(), null, null, null, sender.proxied());
         return guard.rejectionOfProgram(asProgram, null)

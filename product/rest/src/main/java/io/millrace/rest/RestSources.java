@@ -6,13 +6,12 @@ import io.millrace.network.user.UserRequests;
 import io.millrace.security.acl.ClientAccess;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.ToIntFunction;
 
 /**
  * The parts of the broker that the HTTP API uses.
  *
  * @param registry reaches the cluster's schema registry as a user
- * @param messageBytesMax finds {@code max.message.bytes} of a topic
+ * @param sizeLimits finds those of a topic, or the defaults if it does not exist
  * @param createsTopics finds {@code auto.create.topics.enable}
  */
 public record RestSources(
@@ -20,6 +19,6 @@ public record RestSources(
         MetadataLog metadata,
 
         Function<ClientAccess, RegistryTransport> registry,
-        ToIntFunction<String> messageBytesMax,
+        Function<String, SizeLimits> sizeLimits,
         BooleanSupplier createsTopics,
         RestSettings settings) {}

@@ -45,7 +45,6 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -76,9 +75,7 @@ final class HttpApiBroker implements AutoCloseable {
                 broker.users(),
                 metadata,
                 _ -> HttpApiBroker::emptyRegistry,
-                topic -> broker.config()
-                        .topicValues(metadata.image(), topic)
-                        .intValue(TopicConfig.MAX_MESSAGE_BYTES_CONFIG),
+                topic -> SizeLimits.of(broker.topicSettings(topic)),
                 () -> broker.config().autoCreatesTopics(metadata.image()),
                 RestSettings.of(broker.config().brokerValues(metadata.image()))));
         PasswordLogins passwords = broker::checkPassword;
@@ -192,9 +189,9 @@ final class HttpApiBroker implements AutoCloseable {
             Map<String, String> fields = Stream.generate(this::block)
                     .limit(6)
                     .map(lines -> lines.stream()
-                            .map(line -> line.split(": ", 2))
+                            .map(line -> line.split(": ?", 2))
                             .collect(Collectors.toMap(field -> field[0], field -> field[1])))
-                    .filter(block -> block.containsKey("data"))
+                    .filter(block -> !block.getOrDefault("event", "").equals("position"))
                     .findFirst()
                     .orElseThrow();
             return new Event(

@@ -9,6 +9,9 @@ import io.millrace.rest.HttpApiBroker.Exchange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -215,6 +218,59 @@ class HttpReadTest {
             api.send("live", 1, "c");
             assertThat(stream.event().data().get("value").asText()).isEqualTo("c");
         }
+    }
+
+    /** Some clients keep an id only if its event has a data field. */
+    @Test
+    void streamStartsWithAnEventThatHasItsPosition() throws Exception {
+        api.create("quiet", 1);
+        api.send("quiet", 0, "before");
+        List<String> first;
+        try (Exchange stream = stream("ann", "quiet", "", "")) {
+            first = stream.block();
+        }
+        api.send("quiet", 0, "meanwhile");
+
+        assertThat(first).endsWith("event: position", "data:");
+        try (Exchange stream = stream("ann", "quiet", "", first.get(1).substring("id: ".length()))) {
+            assertThat(stream.event().data().get("value").asText()).isEqualTo("meanwhile");
+        }
+    }
+
+    @Test
+    void startsAtTimesAsClientsWriteThem() throws Exception {
+        api.create("times", 1);
+        long ms = Instant.now().minusSeconds(3_600).getEpochSecond() * 1000;
+        try (var producer = api.producer(Map.of())) {
+            producer.send(new ProducerRecord<>("times", 0, ms - 1, "k", "early"));
+            producer.send(new ProducerRecord<>("times", 0, ms, "k", "wanted")).get();
+        }
+
+        for (Object from : List.of(
+                ms,
+                ms / 1000,
+                ms * 1000,
+                Instant.ofEpochMilli(ms)
+                        .atOffset(ZoneOffset.ofHours(2))
+                        .format(DateTimeFormatter.ISO_OFFSET_DATE_TIME))) {
+            assertThat(valuesOf(page("times", "from=" + from)))
+                    .as("from %s", from)
+                    .containsExactly("wanted");
+        }
+        assertThat(valuesOf(page("times", "from=100"))).isEmpty();
+        assertThat(valuesOf(page("times", "where=offset%2==1||offset>5"))).containsExactly("wanted");
+    }
+
+    @Test
+    void answersHeadAndHealthChecks() throws Exception {
+        api.create("head", 1);
+        for (String accept : List.of("Accept: */*", EVENTS)) {
+            try (Exchange head = api.open("ann", "HEAD /v1/topics/head/records", "", accept)) {
+                assertThat(head.block()).contains("HTTP/1.1 200 OK", "Cache-Control: no-store");
+                assertThat(head.in().readLine()).isNull();
+            }
+        }
+        assertThat(api.open("nobody", "GET /v1/health", "").json(200)).hasToString("{\"status\":\"ok\"}");
     }
 
     @Test

@@ -9,9 +9,14 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.millrace.http.RestClient;
 import io.millrace.network.StoredRecords;
+import io.opentelemetry.proto.collector.logs.v1.ExportLogsServiceResponse;
+import io.opentelemetry.proto.logs.v1.LogsData;
+import io.opentelemetry.proto.logs.v1.ResourceLogs;
+import io.opentelemetry.proto.logs.v1.ScopeLogs;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpClient;
+import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -180,6 +185,8 @@ class HttpSendTest {
                 .startsWith("422")
                 .contains("no clear unit");
         assertThat(client.post(path, "{'timestamp':1767225600}")).startsWith("422");
+        assertThat(client.send("times", "timestamp=2026-01-01T01:00:00+01:00", "x"))
+                .startsWith("200");
         for (String time : List.of("1767225600000", "'1767225600000'", "'2026-01-01 01:00:00+0100'")) {
             assertThat(client.post(path, "{'timestamp':" + time + '}')).contains("'timestamp':'2026-01-01T00:00:00Z'");
         }
@@ -358,6 +365,99 @@ class HttpSendTest {
     }
 
     @Test
+    void storesEachElementOfAnArray() {
+        assertThat(client.send("array", "format=array", "\uFEFF[ {'n': 1.10},\n 'a b', null, [2] ]"))
+                .startsWith("200 {'count':4,");
+        assertThat(client.send("array", "format=array&keyField=id", "[{'id':7},{}]"))
+                .startsWith("422")
+                .contains("Element 2");
+        assertThat(client.send("array", "format=array&keyField=id", "[{'id':7}]"))
+                .startsWith("200");
+        assertThat(client.send("array", "format=array", "[]")).startsWith("200 {'count':0,");
+        assertThat(client.send("array", "format=array", "{'n':1}"))
+                .startsWith("422")
+                .contains("must be an array");
+        assertThat(client.send("array", "format=array", "[1}"))
+                .startsWith("400")
+                .endsWith("'}' has no matching opening bracket'}");
+
+        assertThat(stored("array")).containsExactly("- {'n':1.10}", "- a b", "- -", "- [2]", "7 {'id':7}");
+    }
+
+    @Test
+    void givesAKeyTheSameBytesHoweverItIsEscaped() {
+        for (String key : List.of("{'ü/😀':[1.10,'\\n']}", "{ '\\u00fc\\/\\ud83d\\ude00': [1.10, '\\u000A'] }")) {
+            client.post(
+                    "/topics/escaped", "{'records':[{'key':" + key + "}]}", TYPE, "application/vnd.kafka.json.v2+json");
+            client.post("/v3/clusters/c/topics/escaped/records", "{'key':{'type':'JSON','data':" + key + "}}");
+            client.send("escaped", "format=records", "{'key':" + key + ",'value':null}");
+        }
+
+        String confluent = latin(Utils.utf8("{'ü/\\uD83D\\uDE00':[1.10,'\\n']} -"));
+        String own = latin(Utils.utf8("{'ü/😀':[1.10,'\\n']} -"));
+        assertThat(stored("escaped")).containsExactly(confluent, confluent, own, confluent, confluent, own);
+    }
+
+    @Test
+    void consentsToAWebhookThatMaySendAndTakesItsDeliveries() throws Exception {
+        String sender = "events.example.com";
+        String path = "/v1/topics/hooks/records";
+        api.addUser("reader");
+        var reader = new RestClient(http, api.url(), "reader", HttpApiBroker.PASSWORD);
+
+        var consent = client.request("OPTIONS", path + "?key=k", json(""), "WebHook-Request-Origin", sender)
+                .join();
+
+        assertThat(consent.statusCode()).isEqualTo(200);
+        assertThat(consent.headers().map())
+                .containsEntry("WebHook-Allowed-Origin", List.of(sender))
+                .containsEntry("WebHook-Allowed-Rate", List.of("*"))
+                .containsEntry("Allow", List.of("GET, HEAD, OPTIONS, POST"));
+        assertThat(List.of(
+                        reader.request("OPTIONS", path, json(""), "WebHook-Request-Origin", sender),
+                        client.request("OPTIONS", path + "?format=x", json(""), "WebHook-Request-Origin", sender)))
+                .noneMatch(refusal -> refusal.join()
+                        .headers()
+                        .firstValue("WebHook-Allowed-Origin")
+                        .isPresent());
+        assertThat(client.send("hooks", "", "no", "Origin", sender, "Sec-Fetch-Site", "cross-site"))
+                .startsWith("403");
+        assertThat(client.send("hooks", "", "event", "Origin", sender)).startsWith("200");
+        assertThat(stored("hooks")).containsExactly("- event");
+    }
+
+    @Test
+    void reportsLargeLogEntriesAndStoresTheOthers() throws Exception {
+        create("partial", 1, Map.of("max.message.bytes", "1000"));
+        String path = "/v1/logs?topic=partial";
+        // The last entry grows beyond the limit only as JSON.
+        var scope = ScopeLogs.newBuilder();
+        for (String body : List.of("a", "x".repeat(1000), "b", "\1".repeat(200))) {
+            scope.addLogRecordsBuilder().getBodyBuilder().setStringValue(body);
+        }
+        byte[] export = LogsData.newBuilder()
+                .addResourceLogs(ResourceLogs.newBuilder().addScopeLogs(scope))
+                .build()
+                .toByteArray();
+        String logs = "{'resourceLogs':[{'scopeLogs':[{'logRecords':[{'body':{'stringValue':'" + "x".repeat(1000)
+                + "'}}%s]}]}]}";
+
+        var response = client.request("POST", path, BodyPublishers.ofByteArray(export), TYPE, "application/x-protobuf")
+                .join();
+
+        var partial =
+                ExportLogsServiceResponse.parseFrom(Utils.utf8(response.body())).getPartialSuccess();
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(partial.getRejectedLogRecords()).isEqualTo(2);
+        assertThat(partial.getErrorMessage()).contains("Entry 2 ", "max.message.bytes", "2 of the 4");
+        assertThat(client.post(path, logs.formatted(",{'body':{'stringValue':'c'}}"), TYPE, "application/json"))
+                .startsWith("200 {'partialSuccess':{'rejectedLogRecords':'1','errorMessage':'Entry 1 ");
+        assertThat(client.post(path, logs.formatted(""), TYPE, "application/json"))
+                .startsWith("413");
+        assertThat(stored("partial")).map(value -> value.split("'", -1)[3]).containsExactly("a", "b", "c");
+    }
+
+    @Test
     void openApiFileHasExactlyTheRoutesAndTheirParameters() throws Exception {
         JsonNode file = new ObjectMapper()
                 .readTree(client.request("GET", "/v1/openapi.json", json(""))
@@ -378,6 +478,7 @@ class HttpSendTest {
                                 .filter(each -> each.get("in").asText().equals("query"))
                                 .map(each -> each.get("name").asText())
                                 .collect(Collectors.toSet()))));
+        assertThat(described.remove("GET /v1/health")).isEmpty();
         assertThat(described)
                 .isEqualTo(api.routes.routes().stream()
                         .filter(route -> route.path().startsWith("/v1/"))

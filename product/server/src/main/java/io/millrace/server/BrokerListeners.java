@@ -139,6 +139,16 @@ final class BrokerListeners implements AutoCloseable {
 
     private record SaslLogins(SaslListener sasl) implements HttpSecurity.LoginCheck {
         @Override
+        public boolean acceptsPasswords() {
+            return sasl.acceptsPasswords();
+        }
+
+        @Override
+        public boolean acceptsTokens() {
+            return sasl.acceptsTokens();
+        }
+
+        @Override
         public void checkPassword(InetAddress client, String user, String password) throws IOException {
             Await.response(sasl.logIn(client, user, password));
         }

@@ -17,6 +17,7 @@ import io.millrace.network.user.QuotaWaits;
 import io.millrace.network.user.UserRequests;
 import io.millrace.registry.http.RegistryService;
 import io.millrace.rest.RestSources;
+import io.millrace.rest.SizeLimits;
 import io.millrace.rest.routes.RouteTable;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.StartupStages.Brokers;
@@ -79,10 +80,8 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
                 broker,
                 metadata.log(),
                 registry.router()::transport,
-                topic -> storage.topicSettings()
-                        .settings(metadata.log().image(), topic)
-                        .log()
-                        .maxMessageBytes(),
+                topic -> SizeLimits.of(
+                        storage.topicSettings().settings(metadata.log().image(), topic)),
                 () -> metadata.config()
                         .brokerValues(metadata.log().image())
                         .bool(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE),

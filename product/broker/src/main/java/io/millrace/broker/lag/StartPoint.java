@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.LongStream;
 
 /** A position in each partition: where a command or the console starts to read, or to where it resets a group. */
 public sealed interface StartPoint {
@@ -21,7 +22,24 @@ public sealed interface StartPoint {
     record End() implements StartPoint {}
 
     /** This offset, or the next available one. */
-    record Offset(long offset) implements StartPoint {}
+    record Offset(long offset) implements StartPoint {
+        /** The years 2001 to 2099. */
+        private static final long RECENT_MS_MIN = 1_000_000_000_000L;
+
+        private static final long RECENT_MS_MAX = 4_100_000_000_000L;
+
+        /**
+         * Returns the time for which the number stands, if it is a recent one in seconds, ms or microseconds and far beyond the logs.
+         *
+         * @param endOffset the largest of the partitions
+         */
+        public Optional<Time> asTime(long endOffset) {
+            return LongStream.of(Math.min(offset, RECENT_MS_MAX) * 1000, offset, offset / 1000)
+                    .filter(ms -> ms >= RECENT_MS_MIN && ms < RECENT_MS_MAX && offset / 2 > endOffset)
+                    .mapToObj(Time::new)
+                    .findFirst();
+        }
+    }
 
     /** The last records of each partition. */
     record Last(long records) implements StartPoint {}

@@ -46,6 +46,17 @@ class StartPointTest {
                 .hasMessageContaining("beginning, end, an offset");
     }
 
+    @Test
+    void takesAnOffsetForATimeOnlyFarBeyondTheLog() {
+        long ms = NOW.toEpochMilli();
+        for (long number : new long[] {ms / 1000, ms, ms * 1000}) {
+            assertThat(new StartPoint.Offset(number).asTime(5)).contains(new StartPoint.Time(ms));
+            assertThat(new StartPoint.Offset(number).asTime(number - 5)).isEmpty();
+        }
+        assertThat(new StartPoint.Offset(9_999_999_999L).asTime(5)).isEmpty();
+        assertThat(new StartPoint.Offset(Long.MAX_VALUE).asTime(5)).isEmpty();
+    }
+
     private static StartPoint parse(String text) {
         return StartPoint.parse(text, NOW, ZONE);
     }

@@ -8,6 +8,7 @@ import java.time.ZoneId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
@@ -52,14 +53,33 @@ public final class PointOption {
     /** The offsets after the last records that {@code --to} includes. */
     public static Map<TopicPartition, Long> endOffsets(
             Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to, TimeSearch search) {
-        return offsets(
-                consumer,
-                partitions,
-                to instanceof StartPoint.Offset(long last) ? new StartPoint.Offset(last + 1) : to,
-                search);
+        if (to instanceof StartPoint.Offset last) {
+            return refusingTime(last, find(consumer, partitions, new StartPoint.Offset(last.offset() + 1), search));
+        }
+        return find(consumer, partitions, to, search);
     }
 
     public static Map<TopicPartition, Long> offsets(
+            Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint point, TimeSearch search) {
+        Map<TopicPartition, Long> found = find(consumer, partitions, point, search);
+        return point instanceof StartPoint.Offset number ? refusingTime(number, found) : found;
+    }
+
+    /** A Unix time that is taken for an offset would silently stand for the end. */
+    private static Map<TopicPartition, Long> refusingTime(StartPoint.Offset number, Map<TopicPartition, Long> found) {
+        Optional<StartPoint.Time> time =
+                found.values().stream().max(Long::compare).flatMap(number::asTime);
+        if (time.isPresent()) {
+            throw CliException.usage(
+                    "The offset " + number.offset() + " is far beyond the end of the topic. For the time "
+                            + Instant.ofEpochMilli(time.get().timestampMs()) + ", write @"
+                            + time.get().timestampMs()
+                            + ". For the end of the topic, write end.");
+        }
+        return found;
+    }
+
+    private static Map<TopicPartition, Long> find(
             Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint point, TimeSearch search) {
         Map<TopicPartition, Long> starts =
                 point instanceof StartPoint.End ? Map.of() : consumer.beginningOffsets(partitions);

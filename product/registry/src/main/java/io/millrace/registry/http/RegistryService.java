@@ -10,6 +10,7 @@ import io.millrace.http.HttpLogins;
 import io.millrace.http.HttpRefusalException;
 import io.millrace.http.HttpRoutes;
 import io.millrace.http.RequestGuard;
+import io.millrace.registry.rest.Routes;
 import io.millrace.registry.route.RegistryErrors;
 import io.millrace.registry.route.RegistryRouter;
 import io.millrace.security.acl.Authorizer;
@@ -156,18 +157,17 @@ public final class RegistryService implements HttpRoutes.Handler {
         return response;
     }
 
-    private static HttpAnswer encode(HttpCall call, RegistryResponse response) {
+    private HttpAnswer encode(HttpCall call, RegistryResponse response) {
         String accepted = Objects.requireNonNullElse(call.header("Accept"), "");
         String type = accepted.contains(JSON) && !accepted.contains(REGISTRY_JSON) ? JSON : REGISTRY_JSON;
-        return new HttpAnswer(response.status(), type, Utils.utf8(response.body()))
+        HttpAnswer answer = new HttpAnswer(response.status(), type, Utils.utf8(response.body()))
                 .with(HEADERS)
-                .with(
-                        switch (response.status()) {
-                            case 401 ->
-                                Map.of("WWW-Authenticate", "Basic realm=\"schema registry\", charset=\"UTF-8\"");
-                            case RegistryErrors.THROTTLED, RegistryErrors.UNAVAILABLE -> Map.of("Retry-After", "1");
-                            default -> Map.of();
-                        })
                 .orIfBusy(() -> encode(call, RegistryRouter.busy()));
+        return switch (response.status()) {
+            case 401 -> answer.challenging(parts.logins().challenges(call, "schema registry"));
+            case 405 -> answer.allowing(Routes.methodsOf(call.path()));
+            case RegistryErrors.THROTTLED, RegistryErrors.UNAVAILABLE -> answer.with(Map.of("Retry-After", "1"));
+            default -> answer;
+        };
     }
 }

@@ -117,12 +117,21 @@ public final class Routes {
                 .orElseThrow(() -> unknown(method, path));
     }
 
-    private RegistryException unknown(String method, List<String> path) {
-        String text = "/" + String.join("/", path);
-        List<String> methods = routes.stream()
+    /** The methods that a valid, percent-encoded path supports. */
+    public static List<String> methodsOf(String path) {
+        return new Routes().methods(Target.parse(path).path());
+    }
+
+    private List<String> methods(List<String> path) {
+        return routes.stream()
                 .filter(route -> matches(route.pattern(), path))
                 .map(Route::method)
                 .toList();
+    }
+
+    private RegistryException unknown(String method, List<String> path) {
+        String text = "/" + String.join("/", path);
+        List<String> methods = methods(path);
         if (!methods.isEmpty()) {
             return new RegistryException(
                     ErrorCode.METHOD_NOT_ALLOWED,

@@ -10,6 +10,7 @@ import com.google.common.primitives.Longs;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.rest.RestException;
 import io.millrace.rest.produce.JsonSlice;
@@ -56,8 +57,11 @@ final class OtlpJson {
                 require(json.nextToken() == null, "the end of the body");
                 return logs;
             } catch (IllegalArgumentException e) {
+                String reason = e instanceof NumberFormatException
+                        ? "'" + SchemaJson.excerpt(json.getText()) + "' is not a valid number or id"
+                        : e.getMessage();
                 throw new RestException(
-                        400, "Invalid OTLP at '" + json.getParsingContext().pathAsPointer() + "': " + e.getMessage());
+                        400, "Invalid OTLP at '" + json.getParsingContext().pathAsPointer() + "': " + reason);
             }
         } catch (JacksonException e) {
             throw JsonSlice.malformed(e);
@@ -112,7 +116,10 @@ final class OtlpJson {
         String text = json.getText();
         switch (field.getType()) {
             case STRING -> out.writeByteArray(number, Utils.utf8(valid(text)));
-            case BOOL -> out.writeBool(number, json.getBooleanValue());
+            case BOOL -> {
+                require(json.currentToken().isBoolean(), "true or false");
+                out.writeBool(number, json.getBooleanValue());
+            }
             case DOUBLE -> out.writeDouble(number, Double.parseDouble(text));
             case FIXED32 -> out.writeFixed32(number, Integer.parseUnsignedInt(text));
             case FIXED64 -> out.writeFixed64(number, nanos(text));

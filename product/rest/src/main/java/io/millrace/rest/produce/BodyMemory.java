@@ -110,6 +110,11 @@ final class BodyMemory {
             }
         }
 
+        /** Whether the request could use so many more bytes if it were the only one. */
+        boolean couldUse(long bytes) {
+            return neededBytes + bytes + STEP_BYTES <= limitBytes;
+        }
+
         void release() {
             giveBack(heldBytes);
         }

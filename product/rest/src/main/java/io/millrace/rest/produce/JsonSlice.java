@@ -2,13 +2,16 @@ package io.millrace.rest.produce;
 
 import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.io.JsonEOFException;
+import com.fasterxml.jackson.core.json.JsonWriteFeature;
 import com.google.common.primitives.Longs;
+import io.millrace.formats.schema.JsonProblems;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import io.millrace.rest.RestException;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -83,9 +86,7 @@ public final class JsonSlice {
         return new RestException(
                 400,
                 "Invalid JSON" + (place == null ? "" : " at byte " + place.getByteOffset()) + ": "
-                        + (failure instanceof JsonEOFException
-                                ? "it ends too early"
-                                : failure.getOriginalMessage().replaceFirst(": enable `.*", "")));
+                        + JsonProblems.describe(failure));
     }
 
     private JsonParser parser() throws IOException {
@@ -178,6 +179,34 @@ public final class JsonSlice {
     /** A string without its quotes, and any other value as JSON. */
     public byte[] content() throws IOException {
         return bytes[start] == '"' ? Utils.utf8(text()) : compact();
+    }
+
+    /** As {@link #content}, with the same bytes however the sender has escaped the strings within an object or array. */
+    public byte[] keyContent() throws IOException {
+        return bytes[start] == '"' ? content() : rewritten(true);
+    }
+
+    /** JSON with the escapes that Jackson writes by default, and therefore Confluent's REST Proxy: only characters above U+FFFF get new ones. */
+    public byte[] withJacksonEscapes() throws IOException {
+        return rewritten(false);
+    }
+
+    private byte[] rewritten(boolean combinesSurrogates) throws IOException {
+        var result = new ByteArrayOutputStream(length());
+        try (JsonParser parser = parser();
+                JsonGenerator copy = FACTORY.createGenerator(result)) {
+            copy.configure(JsonWriteFeature.COMBINE_UNICODE_SURROGATES_IN_UTF8.mappedFeature(), combinesSurrogates);
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token.isNumeric()) {
+                    copy.writeNumber(parser.getText());
+                } else {
+                    copy.copyCurrentEvent(parser);
+                }
+            }
+        } catch (JacksonException e) {
+            throw new RestException(400, "'" + name + "' is not valid JSON: " + JsonProblems.describe(e));
+        }
+        return result.toByteArray();
     }
 
     public String text() throws IOException {

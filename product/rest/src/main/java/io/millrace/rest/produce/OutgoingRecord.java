@@ -29,6 +29,10 @@ public final class OutgoingRecord {
         this.bytes = DefaultRecord.sizeInBytes(0, 0, content.key(), value, headers);
     }
 
+    public int bytes() {
+        return bytes;
+    }
+
     public int partition() {
         return partition;
     }

@@ -48,13 +48,18 @@ public final class RecordIntake {
         return RequestGuard.mediaType(call.header("Content-Type"));
     }
 
-    /** To be called on the event loop. */
-    public CompletableFuture<HttpAnswer> serve(RestCall call, String topic, BodyFormat format) {
+    /** Throws unless the user may send records to a topic of this name. */
+    public static void requireWritable(RestCall call, String topic) {
         Topic.validate(topic);
         call.requests().require(AclOperation.WRITE, ResourceType.TOPIC, topic);
         if (InternalTopics.contains(call.image(), topic)) {
             throw new RestException(400, "Only brokers write to " + topic + ". Choose another topic");
         }
+    }
+
+    /** To be called on the event loop. */
+    public CompletableFuture<HttpAnswer> serve(RestCall call, String topic, BodyFormat format) {
+        requireWritable(call, topic);
         boolean isGzip = isGzip(call.http());
         long declared = call.http().bodyBytes();
         int bytesMax = call.sources().settings().bodyBytesMax();
@@ -124,7 +129,7 @@ public final class RecordIntake {
                     call.requests(),
                     topic,
                     records,
-                    call.sources().messageBytesMax().applyAsInt(name),
+                    call.sources().sizeLimits().apply(name),
                     call.http().abandoned()::isDone);
             try {
                 for (RequestWrite.Part part : write.parts()) {

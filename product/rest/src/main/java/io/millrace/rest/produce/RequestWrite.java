@@ -4,6 +4,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.rest.RestException;
+import io.millrace.rest.SizeLimits;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -11,11 +12,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
@@ -23,8 +24,6 @@ import org.jspecify.annotations.Nullable;
 final class RequestWrite {
     /** Less than {@code replica.socket.timeout.ms}, and than the time after which proxies give up. */
     static final int TIMEOUT_MS = 25_000;
-
-    private static final int BATCH_BYTES_MAX = 1 << 20;
 
     /** The most that the deltas of offset and timestamp add to a record within a batch. */
     private static final int DELTA_BYTES_MAX = 14;
@@ -48,6 +47,7 @@ final class RequestWrite {
     private final Map<Integer, Part> parts = new HashMap<>();
     private int endedParts;
     private int storedRecords;
+    private boolean mayHaveStoredMore;
     private @Nullable RestException failure;
 
     /** @throws RestException if a record is too large, or names a partition that does not exist */
@@ -55,23 +55,20 @@ final class RequestWrite {
             UserRequests requests,
             TopicImage topic,
             List<OutgoingRecord> records,
-            int messageBytesMax,
+            SizeLimits limits,
             BooleanSupplier isAbandoned) {
         this.requests = requests;
         this.user = requests.identity();
         this.topic = topic;
         this.all = records;
         this.isAbandoned = isAbandoned;
-        this.batchBytesMax = Math.min(messageBytesMax, BATCH_BYTES_MAX) - DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
+        this.batchBytesMax = limits.roomBytes();
         int count = topic.partitions().size();
         int withoutKey = stickyPartition();
         for (OutgoingRecord entry : records) {
-            int batchBytes = entry.bytes + DefaultRecordBatch.RECORD_BATCH_OVERHEAD;
-            if (batchBytes > messageBytesMax) {
-                throw new RestException(
-                        413,
-                        name(entry) + " takes " + batchBytes + " bytes, but max.message.bytes of " + topic.name()
-                                + " is " + messageBytesMax + ". Nothing is stored");
+            Optional<String> problem = limits.problem(entry.bytes, topic.name());
+            if (problem.isPresent()) {
+                throw new RestException(413, name(entry) + ' ' + problem.get() + ". Nothing is stored");
             }
             if (entry.partition == OutgoingRecord.ANY_PARTITION) {
                 ByteBuffer key = entry.content.key();
@@ -116,10 +113,25 @@ final class RequestWrite {
         if (failure == null) {
             done.complete(null);
         } else {
-            String stored =
-                    storedRecords == 0 ? "" : " (" + storedRecords + " of the " + all.size() + " records are stored)";
-            done.completeExceptionally(new RestException(failure.status(), failure.getMessage() + stored));
+            done.completeExceptionally(outcome(failure, storedRecords, mayHaveStoredMore, all.size()));
         }
+    }
+
+    /** Notes that a leader may have stored a batch without acknowledging it. */
+    void doubt() {
+        mayHaveStoredMore = true;
+    }
+
+    /** Clients rely on it that nothing is stored after a status of 4xx other than 422. A leader can refuse a later batch with any error. */
+    static RestException outcome(RestException failure, int stored, boolean mayHaveStoredMore, int count) {
+        boolean isRefusal = failure.status() < 500;
+        if (stored == 0 && !(mayHaveStoredMore && isRefusal)) {
+            return failure;
+        }
+        return new RestException(
+                isRefusal ? 422 : failure.status(),
+                failure.getMessage() + " (" + stored + " of the " + count + " records are stored"
+                        + (mayHaveStoredMore ? ", and others may be)" : ")"));
     }
 
     /** The records for one partition. They are sent one batch at a time, so that retries keep their order. */

@@ -62,6 +62,10 @@ final class SharedBatches {
             return DefaultRecordBatch.RECORD_BATCH_OVERHEAD + bytes;
         }
 
+        void doubt() {
+            parts.forEach(part -> part.request().doubt());
+        }
+
         RequestWrite first() {
             return parts.getFirst().request();
         }
@@ -213,6 +217,7 @@ final class SharedBatches {
         } else if (!result.recordErrors().isEmpty()) {
             rejectInvalid(batch, result.recordErrors());
         } else if (error == Errors.REQUEST_TIMED_OUT || error == Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
+            batch.doubt();
             end(
                     batch,
                     part -> part.fail(
@@ -223,6 +228,9 @@ final class SharedBatches {
     }
 
     private void failed(Batch batch, RestException failure) {
+        if (failure.status() >= 500) {
+            batch.doubt();
+        }
         if (failure.status() == 503) {
             retry(batch, failure.getMessage());
         } else if (batch.parts().size() > 1 && (failure.status() == 413 || failure.status() == 422)) {

@@ -3,6 +3,7 @@ package io.millrace.rest.produce;
 import io.millrace.metadata.config.TextInput;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.rest.RestException;
+import io.millrace.system.StrictGzipInput;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -37,7 +38,7 @@ public final class Upload {
 
     void decompress(int bytesMax) {
         var plain = new ByteArrayOutputStream();
-        try (var gzip = new GzipBody(body, PIECE_BYTES)) {
+        try (var gzip = new StrictGzipInput(new ByteArrayInputStream(body), PIECE_BYTES)) {
             byte[] piece = new byte[PIECE_BYTES];
             for (int length = gzip.read(piece); length >= 0; length = gzip.read(piece)) {
                 if (length > bytesMax - plain.size()) {
@@ -98,6 +99,12 @@ public final class Upload {
     /** Counts further memory until the request is answered. */
     public void use(long bytes) {
         memory.use(bytes);
+    }
+
+    /** Whether the heap is large enough for the tree of a document, and for a record of the same size. */
+    public boolean hasRoomForTreeOf(int bytes) {
+        return bytes <= largestTreeBytes
+                || memory.couldUse((long) TREE_FACTOR * (bytes - largestTreeBytes) + 3L * bytes);
     }
 
     /** Counts the tree of a document before it is parsed. The request holds one tree at a time. */

@@ -41,6 +41,12 @@ enum EmbeddedFormat {
                 .orElseThrow();
     }
 
+    /** As {@link #encode}. Equal keys get equal bytes, because the bytes choose the partition and identify the key in compaction. */
+    byte @Nullable [] encodeKey(Upload upload, @Nullable JsonSlice data, @Nullable SchemaEncoder encoder)
+            throws IOException {
+        return this == JSON && data != null ? data.withJacksonEscapes() : encode(upload, data, encoder);
+    }
+
     /** @param encoder null if the request names no schema */
     byte @Nullable [] encode(Upload upload, @Nullable JsonSlice data, @Nullable SchemaEncoder encoder)
             throws IOException {

@@ -115,7 +115,7 @@ public final class ProxyV2Request implements RecordIntake.BodyFormat {
             upload.add(new OutgoingRecord(
                     partition >= 0 ? partition : JsonSlice.intOr(fields.get("partition"), partition),
                     nowMs,
-                    format.encode(upload, fields.get("key"), keys),
+                    format.encodeKey(upload, fields.get("key"), keys),
                     Utils.wrapNullable(format.encode(upload, fields.get("value"), values))));
         });
     }

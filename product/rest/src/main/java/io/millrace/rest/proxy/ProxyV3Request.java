@@ -134,7 +134,9 @@ public final class ProxyV3Request implements RecordIntake.BodyFormat {
         } else if (!Set.of("type", "data").containsAll(fields.keySet())) {
             throw part.invalid("without subject and schema if its type is " + format);
         }
-        byte[] bytes = format.encode(upload, fields.get("data"), encoder);
+        byte[] bytes = part.name().equals("key")
+                ? format.encodeKey(upload, fields.get("data"), encoder)
+                : format.encode(upload, fields.get("data"), encoder);
         return new Data(
                 Utils.wrapNullable(bytes),
                 report.put("type", format.name())

@@ -107,7 +107,15 @@ final class CursorReader {
                         || topic.partitions().get(partition).hasLeader())
                 .boxed()
                 .toList();
-        leaders.offsets(started, from).forEach((partition, offset) -> {
+        Map<Integer, Long> offsets = leaders.offsets(started, from);
+        // An offset beyond a log has become its end.
+        Optional<StartPoint.Time> meantTime = from instanceof StartPoint.Offset number
+                ? number.asTime(offsets.values().stream().reduce(0L, Math::max))
+                : Optional.empty();
+        if (meantTime.isPresent()) {
+            return start(leaders, chosen, meantTime.get());
+        }
+        offsets.forEach((partition, offset) -> {
             cursor.moveTo(partition, offset);
             cursor.confirm(partition, leaders.leaderEpoch(partition));
         });

@@ -32,6 +32,9 @@ final class EventStream implements PollSteps.Task, CursorReader.Output, HttpBody
 
     private static final String RETRY = "retry: 1000\n";
 
+    /** Firefox and npm's eventsource forget the id of an event without a data field. The name keeps this event from {@code onmessage}. */
+    private static final String POSITION = "event: position\ndata:\n\n";
+
     private final RestCall call;
     private final StreamMemory memory;
     private final RecentFetches recent;
@@ -121,8 +124,8 @@ final class EventStream implements PollSteps.Task, CursorReader.Output, HttpBody
         warn(reader);
         long quietMs = steps.elapsedMs() - sentMs;
         if (!answer.isDone() || quietMs >= HEARTBEAT_MS) {
-            // An id without data is no event. It saves the position, also behind records that the filters have dropped.
-            write((answer.isDone() ? "" : RETRY) + id() + '\n');
+            // Saves the position, also before the first record and behind records that the filters have dropped.
+            write((answer.isDone() ? "" : RETRY) + id() + POSITION);
         }
         if (events.size() > 0) {
             send();

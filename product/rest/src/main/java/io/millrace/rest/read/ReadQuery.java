@@ -33,7 +33,7 @@ record ReadQuery(
         }
         try {
             return new ReadQuery(
-                    query.text("from").map(ReadQuery::startPoint).orElse(fromByDefault),
+                    query.time("from").map(ReadQuery::startPoint).orElse(fromByDefault),
                     query.text("partition").map(ReadQuery::span),
                     gaps.equals("skip"),
                     new LiteralFilter(

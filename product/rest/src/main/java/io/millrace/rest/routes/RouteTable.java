@@ -54,7 +54,7 @@ public final class RouteTable {
         if (routes.isEmpty()) {
             var intake = new RecordIntake();
             var schemas = new SchemaEncoders();
-            routes.add(SendRequest.route(intake, schemas));
+            routes.addAll(SendRequest.routes(intake, schemas));
             routes.add(OtlpLogsRequest.route(intake));
             routes.addAll(ProxyV2Request.routes(intake, schemas));
             routes.add(ProxyV3Request.route(intake, schemas));

@@ -34,6 +34,12 @@ final class CloudEventBinding {
 
     private CloudEventBinding() {}
 
+    /** The headers that answer the validation request of a webhook; empty for another request. */
+    static Map<String, String> consent(HttpCall call) {
+        String sender = call.header("WebHook-Request-Origin");
+        return sender == null ? Map.of() : Map.of("WebHook-Allowed-Origin", sender, "WebHook-Allowed-Rate", "*");
+    }
+
     static boolean isBinary(HttpCall call) {
         return call.header("ce-specversion") != null;
     }

@@ -58,7 +58,7 @@ final class RecordTemplate {
         this.partition = query.number("partition", 0, Integer.MAX_VALUE)
                 .map(Long::intValue)
                 .orElse(OutgoingRecord.ANY_PARTITION);
-        this.timestampMs = query.text("timestamp").map(RecordTimestamps::parse).orElseGet(System::currentTimeMillis);
+        this.timestampMs = query.time("timestamp").map(RecordTimestamps::parse).orElseGet(System::currentTimeMillis);
         this.key = query.bytes("key").orElse(null);
         this.keyField = query.text("keyField").orElse(null);
         this.headers = headers(call);
@@ -127,7 +127,10 @@ final class RecordTemplate {
         if (json == null) {
             return null;
         }
-        return (part == RecordPart.KEY ? keys : values) == null ? json.content() : json.compact();
+        if (part == RecordPart.KEY) {
+            return keys == null ? json.keyContent() : json.compact();
+        }
+        return values == null ? json.content() : json.compact();
     }
 
     void add(Upload upload, byte @Nullable [] ownKey, @Nullable ByteBuffer value, List<Header> ownHeaders)

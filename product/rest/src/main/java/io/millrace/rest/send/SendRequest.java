@@ -30,6 +30,20 @@ import org.jspecify.annotations.Nullable;
 
 /** Decodes the body of one request to {@code /v1/topics/TOPIC/records}. */
 public final class SendRequest implements RecordIntake.BodyFormat {
+    private static final String PATH = "/v1/topics/{topic}/records";
+    private static final Set<String> PARAMETERS = Set.of(
+            "key",
+            "keyField",
+            "partition",
+            "timestamp",
+            "header",
+            "copyHeader",
+            "format",
+            "schema",
+            "version",
+            "message",
+            "keySchema");
+
     /** Larger bodies are not split into lines on the event loop. */
     private static final int QUICK_BYTES_MAX = 256 << 10;
 
@@ -42,6 +56,7 @@ public final class SendRequest implements RecordIntake.BodyFormat {
         LINES,
         JSON_LINES,
         RECORDS,
+        ARRAY,
         BINARY_EVENT,
         STRUCTURED_EVENT,
         EVENT_BATCH
@@ -53,23 +68,22 @@ public final class SendRequest implements RecordIntake.BodyFormat {
         this.layout = call.query().text("format").map(SendRequest::named).orElseGet(() -> detect(call.http()));
     }
 
-    public static RestRoute route(RecordIntake intake, SchemaEncoders schemas) {
-        return new RestRoute(
-                "POST",
-                "/v1/topics/{topic}/records",
-                Set.of(
-                        "key",
-                        "keyField",
-                        "partition",
-                        "timestamp",
-                        "header",
-                        "copyHeader",
-                        "format",
-                        "schema",
-                        "version",
-                        "message",
-                        "keySchema"),
-                call -> intake.serve(call, call.http().parameter("topic"), new SendRequest(call, schemas)));
+    public static List<RestRoute> routes(RecordIntake intake, SchemaEncoders schemas) {
+        return List.of(
+                new RestRoute(
+                        "POST",
+                        PATH,
+                        PARAMETERS,
+                        call -> intake.serve(call, call.http().parameter("topic"), new SendRequest(call, schemas))),
+                new RestRoute("OPTIONS", PATH, PARAMETERS, call -> {
+                    // A webhook gets consent only for a URL and a login with which it can deliver.
+                    var _ = new SendRequest(call, schemas);
+                    RecordIntake.requireWritable(call, call.http().parameter("topic"));
+                    return new HttpAnswer(200)
+                            .allowing(List.of("GET", "OPTIONS", "POST"))
+                            .with(CloudEventBinding.consent(call.http()))
+                            .now();
+                }));
     }
 
     private static Layout named(String format) {
@@ -77,7 +91,8 @@ public final class SendRequest implements RecordIntake.BodyFormat {
             case "raw" -> Layout.RAW;
             case "lines" -> Layout.LINES;
             case "records" -> Layout.RECORDS;
-            default -> throw QueryParameters.invalid("format", format, "raw, lines or records");
+            case "array" -> Layout.ARRAY;
+            default -> throw QueryParameters.invalid("format", format, "raw, lines, array or records");
         };
     }
 
@@ -105,11 +120,14 @@ public final class SendRequest implements RecordIntake.BodyFormat {
 
     @Override
     public void decode(Upload upload) throws IOException {
-        boolean isText = layout == Layout.EVENT_BATCH || (layout == Layout.RAW && template.encodesValues());
+        boolean isText = layout == Layout.ARRAY
+                || layout == Layout.EVENT_BATCH
+                || (layout == Layout.RAW && template.encodesValues());
         ByteBuffer body = ByteBuffer.wrap(isText ? upload.text() : upload.body());
         switch (layout) {
             case RAW -> template.add(upload, null, body, List.of());
             case LINES, JSON_LINES, RECORDS -> addLines(upload);
+            case ARRAY -> JsonSlice.of("body", body).forEachElement(element -> addElement(upload, element));
             case BINARY_EVENT -> {
                 List<Header> headers = new ArrayList<>(contentType(http.header("Content-Type")));
                 template.add(
@@ -138,6 +156,16 @@ public final class SendRequest implements RecordIntake.BodyFormat {
 
     private static List<Header> contentType(@Nullable String type) {
         return type == null ? List.of() : List.of(new RecordHeader("content-type", Utils.utf8(type)));
+    }
+
+    /** As in {@code produce --format array}, a string loses its quotes, and null is a tombstone. */
+    private void addElement(Upload upload, JsonSlice element) throws IOException {
+        try {
+            byte[] value = template.bytes(RecordPart.VALUE, element.isNull() ? null : element);
+            template.add(upload, null, Utils.wrapNullable(value), List.of());
+        } catch (RestException e) {
+            throw new RestException(e.status(), "Element " + (upload.records().size() + 1) + ": " + e.getMessage());
+        }
     }
 
     private void addLines(Upload upload) throws IOException {
@@ -231,7 +259,7 @@ public final class SendRequest implements RecordIntake.BodyFormat {
                     case RAW, BINARY_EVENT, STRUCTURED_EVENT ->
                         "{\"partition\":" + stored.getFirst().partition() + ",\"offset\":"
                                 + stored.getFirst().offset() + '}';
-                    case LINES, JSON_LINES, RECORDS, EVENT_BATCH -> summary(stored);
+                    case LINES, JSON_LINES, RECORDS, ARRAY, EVENT_BATCH -> summary(stored);
                 });
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.rest.SizeLimits;
 import io.millrace.rest.otlp.OtlpLogsRequest;
 import java.io.IOException;
 import java.util.List;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
 class OtlpUploadTest {
     private static List<String> decode(boolean isProtobuf, String body) throws IOException {
         var upload = new Upload(body.getBytes(ISO_8859_1), new BodyMemory(1 << 24).empty());
-        new OtlpLogsRequest(isProtobuf).decode(upload);
+        new OtlpLogsRequest(isProtobuf, "logs", new SizeLimits(1 << 20, 1 << 30, false)).decode(upload);
         return upload.records().stream()
                 .map(each -> Utils.utf8(each.content.value()).replace('"', '\''))
                 .toList();
@@ -67,6 +68,13 @@ class OtlpUploadTest {
     void storesEmojiWithoutEscapesInLongTexts() throws IOException {
         assertThat(decodeJson("{'body':{'stringValue':'" + "a\\ud83d\\ude00".repeat(5_000) + "'}}"))
                 .startsWith("{'body':'" + "a😀".repeat(5_000) + "',");
+    }
+
+    /** The memory of these tests holds the tree of about 500 KB. */
+    @Test
+    void leavesOutAnEntryThatIsTooLargeForTheHeap() throws IOException {
+        assertThat(decodeJson("{'body':{'stringValue':'" + "x".repeat(700_000) + "'}},{'eventName':'next'}"))
+                .startsWith("{'eventName':'next',");
     }
 
     @Test

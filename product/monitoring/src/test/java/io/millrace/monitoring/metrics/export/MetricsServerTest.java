@@ -104,7 +104,7 @@ class MetricsServerTest {
         assertThat(send("GET", "/metrics/more").statusCode()).isEqualTo(404);
         HttpResponse<String> posted = send("POST", "/metrics");
         assertThat(posted.statusCode()).isEqualTo(405);
-        assertThat(posted.headers().firstValue("Allow")).contains("GET");
+        assertThat(posted.headers().firstValue("Allow")).contains("GET, HEAD");
     }
 
     private HttpResponse<String> send(String method, String path) throws Exception {

@@ -1,15 +1,16 @@
-package io.millrace.rest.produce;
+package io.millrace.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Test;
 
-class GzipBodyTest {
+class StrictGzipInputTest {
     @Test
     void acceptsOnlyWholeMembersWithAnyBufferSize() throws IOException {
         var members = new ByteArrayOutputStream();
@@ -33,7 +34,7 @@ class GzipBodyTest {
     }
 
     private static byte[] decompress(byte[] body, int bufferBytes) throws IOException {
-        try (var gzip = new GzipBody(body, bufferBytes)) {
+        try (var gzip = new StrictGzipInput(new ByteArrayInputStream(body), bufferBytes)) {
             return gzip.readAllBytes();
         }
     }

@@ -29,7 +29,7 @@ has_syslog_ng() { [ -x target/tools/senders/usr/sbin/syslog-ng ]; }
 # The tests of the packages install and run them in namespaces of their own, which only root can create.
 can_test_packages() { command -v dpkg-deb >/dev/null && unshare --mount --net --pid --fork true 2>/dev/null; }
 
-# Prints the Debian packages of the programs that are missing.
+# Prints the Debian packages of the programs that are missing. Takes the suite.
 missing_packages() {
   local each
   for each in kcat:kcat jq:jq node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl wrk:wrk openssl:openssl faketime:faketime; do
@@ -42,6 +42,7 @@ missing_packages() {
   compgen -G '/usr/lib/*/rsyslog/omkafka.so' >/dev/null || echo rsyslog-kafka
   command -v prometheus-alertmanager >/dev/null || echo prometheus-alertmanager
   [ -x /usr/sbin/nginx ] || echo nginx-light
+  [ "$1" != release ] || command -v firefox-esr >/dev/null || echo firefox-esr
   if can_test_packages; then
     command -v ip >/dev/null || echo iproute2
     command -v systemd-notify >/dev/null || echo systemd
@@ -84,7 +85,7 @@ unpack_syslog_ng() (
 # Takes the directory for the logs, and the suite.
 install_tools() {
   local missing tools=$PWD/target/tools
-  mapfile -t missing < <(missing_packages)
+  mapfile -t missing < <(missing_packages "$2")
   if [ ${#missing[@]} -gt 0 ] && command -v apt-get >/dev/null && [ "$(id -u)" = 0 ] && may_install "on this machine, with apt-get: ${missing[*]}"; then
     install_debian_packages "${missing[@]}" >"$1/apt.log" 2>&1 </dev/null
   fi
@@ -116,7 +117,7 @@ install_tools() {
 
 # Prints a line for each kind of test that cannot run here. Takes the suite.
 tests_without_tools() {
-  missing_packages | sed 's/.*/tests with &. Install it: apt install &/'
+  missing_packages "$1" | sed 's/.*/tests with &. Install it: apt install &/'
   has_node || echo 'tests with Node. Install Node 22.22 or newer, with npm'
   has_syslog_ng || echo 'tests with syslog-ng. They need apt-get'
   has_s3_servers || echo 'tests with S3 servers. Install MinIO (minio) and SeaweedFS (weed)'

@@ -12,11 +12,11 @@ import java.time.Duration;
 import java.util.List;
 
 /** Node with the packages of {@code src/test/node}. {@code npm ci} installs them in the module's target folder. */
-final class Node {
+public final class Node {
     private Node() {}
 
     /** Skips the test unless Node has at least this version. Installs the packages. */
-    static void requirePackages(int major, int minor) {
+    public static void requirePackages(int major, int minor) {
         Prerequisite.probe("Node %d.%d or newer".formatted(major, minor), "node", "-e", """
                 const [major, minor] = process.versions.node.split('.').map(Number)
                 process.exit(major > %1$d || (major === %1$d && minor >= %2$d) ? 0 : 1)
@@ -25,7 +25,7 @@ final class Node {
         install();
     }
 
-    static Path home() {
+    public static Path home() {
         return Checkout.moduleTarget().resolve("node");
     }
 

@@ -61,8 +61,9 @@
     <!-- only the libraries for tests are published: the other modules have no stable API -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <kafka.version>4.4.0</kafka.version>
-    <!-- the version that kafka-clients uses -->
+    <!-- the versions that kafka-clients uses -->
     <snappy.version>1.1.10.7</snappy.version>
+    <zstd.version>1.5.7-17</zstd.version>
     <ratis.version>3.3.0</ratis.version>
     <aws.version>2.61.4</aws.version>
     <netty.version>4.2.18.Final</netty.version>
@@ -247,6 +248,11 @@
         <groupId>org.xerial.snappy</groupId>
         <artifactId>snappy-java</artifactId>
         <version>${snappy.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
       </dependency>
       <dependency>
         <groupId>org.apache.ratis</groupId>

@@ -35,6 +35,7 @@ public final class CsvObjectReader implements InputReader {
     private @Nullable CsvRows rows;
     private @Nullable String key;
     private int titleLines;
+    private List<String> lastRow = List.of();
 
     /**
      * The header, and what follows from it.
@@ -80,6 +81,17 @@ public final class CsvObjectReader implements InputReader {
         return key == null ? null : key.getBytes(StandardCharsets.UTF_8);
     }
 
+    /** The cell of the last row in the column for the time. It is empty for the null marker. */
+    public String timeCell(String column) {
+        List<String> fields = table == null ? List.of() : table.fields();
+        int index = fields.indexOf(match(column, fields));
+        if (index < 0) {
+            throw new RecordFormatException("there is no column '" + column + "' for the time. The columns are "
+                    + SchemaJson.excerpt(String.join(", ", fields), 300));
+        }
+        return lastRow.get(index).equals(settings.nullMarker()) ? "" : lastRow.get(index);
+    }
+
     @Override
     public byte @Nullable [] next() throws IOException {
         if (rows == null) {
@@ -96,6 +108,7 @@ public final class CsvObjectReader implements InputReader {
             return null;
         }
         checkShape(table, row);
+        lastRow = row;
         String keyCell = table.keyIndex() < 0 ? "" : row.get(table.keyIndex());
         key = keyCell.isEmpty() || keyCell.equals(settings.nullMarker()) ? null : keyCell;
         return JsonItems.bytes(object(table, row), true);

@@ -12,6 +12,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.formats.schema.ExactNumbers;
 import io.millrace.formats.schema.UnpairedSurrogates;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Takes keys and values from JSON. A string is sent without its quotes, and null as null. */
 public final class JsonItems {
+    private static final int TIME_DIGITS_MAX = 30;
+
     /** The readers limit the size. */
     private static final JsonMapper MAPPER = JsonMapper.builder(JsonFactory.builder()
                     .streamReadConstraints(StreamReadConstraints.builder()
@@ -46,6 +49,23 @@ public final class JsonItems {
 
     /** @param name of a field of the object, or a path like {@code customer.id} */
     public static byte @Nullable [] field(byte[] json, String name) {
+        JsonNode field = find(json, name, "key");
+        if (field.isDouble() && !Double.isFinite(field.doubleValue())) {
+            throw new RecordFormatException("its key '" + name + "' is " + field.asText() + ". Fill it in");
+        }
+        return bytes(field, false);
+    }
+
+    /** As {@link #field}, but returns the text of a time. It is empty for null. */
+    public static String timeField(byte[] json, String name) {
+        JsonNode field = find(json, name, "time");
+        if (field.isBigDecimal() && Math.abs((long) field.decimalValue().scale()) <= TIME_DIGITS_MAX) {
+            return field.decimalValue().toPlainString();
+        }
+        return field.isContainerNode() ? field.toString() : field.asText("");
+    }
+
+    private static JsonNode find(byte[] json, String name, String purpose) {
         JsonNode object = parse(WITH_NAN, json);
         JsonNode field = object.path(name);
         if (field.isMissingNode()) {
@@ -55,12 +75,9 @@ public final class JsonItems {
             }
         }
         if (field.isMissingNode()) {
-            throw new RecordFormatException("it has no field '" + name + "' for the key");
+            throw new RecordFormatException("it has no field '" + name + "' for the " + purpose);
         }
-        if (field.isDouble() && !Double.isFinite(field.doubleValue())) {
-            throw new RecordFormatException("its key '" + name + "' is " + field.asText() + ". Fill it in");
-        }
-        return bytes(field, false);
+        return field;
     }
 
     static JsonNode parse(byte[] json) {
@@ -70,7 +87,7 @@ public final class JsonItems {
     private static JsonNode parse(ObjectReader reader, byte[] json) {
         try (JsonParser parser = new ExactNumbers(reader.createParser(json))) {
             return reader.readValue(parser);
-        } catch (JsonProcessingException e) {
+        } catch (JsonProcessingException | CharConversionException | NumberFormatException e) {
             throw RecordFormatException.invalidJson(e);
         } catch (IOException e) {
             throw new UncheckedIOException("reading JSON from memory", e);

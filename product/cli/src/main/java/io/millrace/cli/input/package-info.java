@@ -1,4 +1,4 @@
-/** Splits the input of {@code millrace produce} into lines, elements of a JSON array or rows of CSV. Holds only one of them in memory. */
+/** Decompresses the input of {@code millrace produce}, and splits it into lines, elements of a JSON array or rows of CSV. Holds only one of them in memory. */
 @NullMarked
 package io.millrace.cli.input;
 

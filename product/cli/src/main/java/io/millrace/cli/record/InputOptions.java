@@ -10,6 +10,9 @@ import io.millrace.cli.input.JsonItems;
 import io.millrace.cli.input.LineReader;
 import io.millrace.cli.input.LinesOrArrayReader;
 import io.millrace.cli.input.RecordFormatException;
+import io.millrace.cli.input.UnpackedInput;
+import io.millrace.cli.input.UnpackedInput.Scrutiny;
+import io.millrace.cli.input.WholeInputReader;
 import io.millrace.cli.registry.RecordEncoding;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.registry.SchemaEncoder;
@@ -25,6 +28,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -35,7 +39,8 @@ final class InputOptions {
         text,
         json,
         array,
-        csv
+        csv,
+        raw
     }
 
     enum DecimalMark {
@@ -46,7 +51,7 @@ final class InputOptions {
     /** The items of the input, and the parser for them. */
     record Source(InputReader reader, RecordParser parser) {}
 
-    @Option(names = "--format", paramLabel = "FORMAT", description = "text, json, array or csv. Default: text.")
+    @Option(names = "--format", paramLabel = "FORMAT", description = "text, json, array, csv or raw. Default: text.")
     @Nullable
     Format format;
 
@@ -63,6 +68,13 @@ final class InputOptions {
             description = "Take the key from this column of CSV, or from this field of a JSON value.")
     @Nullable
     String keyField;
+
+    @Option(
+            names = {"--time-field", "--time-column"},
+            paramLabel = "NAME",
+            description = "Take the timestamp from this column of CSV, or from this field of a JSON value.")
+    @Nullable
+    String timeField;
 
     @Option(
             names = "--null-marker",
@@ -123,6 +135,11 @@ final class InputOptions {
                 keySeparator == null || (format() == Format.text && keyField == null),
                 "--key-separator needs --format text, and cannot be combined with --key-field.");
         require(keySeparator == null || !keySeparator.isEmpty(), "--key-separator must have at least one character.");
+        require(
+                format() != Format.json || timeField == null,
+                "With --format json, each object has its own timestamp. If the objects are the values, use --time-field"
+                        + " with --format array, or with --format text for one object per line.");
+        require(timeField == null || !timeField.isEmpty(), "--time-field must have at least one character.");
         require(keyField == null || !keyField.isEmpty(), "--key-field must have at least one character.");
         require(
                 nullMarker == null || format() == Format.csv || (format() == Format.text && keyField == null),
@@ -140,27 +157,35 @@ final class InputOptions {
 
     /** A note for a file that was probably not meant to be sent line by line. */
     Optional<String> note(@Nullable Path file) {
-        String name = file == null || format != null ? "" : file.toString().toLowerCase(Locale.ROOT);
+        String name = file == null || format != null
+                ? ""
+                : file.toString().toLowerCase(Locale.ROOT).replaceFirst("\\.(gz|zst)$", "");
         if (name.endsWith(".csv") || name.endsWith(".tsv")) {
             return Optional.of("Sending each line as it is. To send each row as a JSON object, add --format csv.");
         }
-        return name.endsWith(".json")
+        return name.endsWith(".json") && keyField == null && timeField == null
                 ? Optional.of("Sending each line as it is. To send the elements of a JSON array, add --format array.")
                 : Optional.empty();
+    }
+
+    /** Reads nothing yet. Lines from a pipe may have any bytes, and so may those of a user who has asked for text. */
+    InputStream unpacked(ProduceInput input) {
+        if (format == null) {
+            return new UnpackedInput(input, input.isFile() ? Scrutiny.ALL : Scrutiny.IF_COMPRESSED);
+        }
+        return format == Format.raw ? input : new UnpackedInput(input, Scrutiny.NONE);
     }
 
     /** Reads nothing yet. */
     Source open(InputStream bytes, RecordDefaults defaults, RecordEncoding schemas, int maxRecordBytes) {
         SchemaEncoder value = schemas.value();
         Map<String, FieldKind> kinds = value == null ? Map.of() : value.schema().fieldKinds(value.messageIndexes());
+        boolean expectsObjects = !kinds.isEmpty() || keyField != null || timeField != null;
         boolean isPlainText =
-                format() == Format.text && (keySeparator != null || nullMarker != null || kinds.isEmpty());
-        require(
-                format() == Format.json
-                        || value != null
-                        || schemas.key() != null
-                        || schemas.notation().options().equals(InputNotation.Options.NONE),
-                "--date-order, --time-unit, --time-zone, --json-encoding and --ignore-unknown-fields need --schema.");
+                format() == Format.text && (keySeparator != null || nullMarker != null || !expectsObjects);
+        if (format() != Format.json && value == null && schemas.key() == null) {
+            checkWithoutSchema(schemas.notation().options());
+        }
         InputStream in =
                 isPlainText ? new TextInput(bytes) : new CodeFenceInput(new TextInput(bytes), format() == Format.csv);
         Source plain = switch (format()) {
@@ -176,6 +201,7 @@ final class InputOptions {
                         element -> defaults.toRecord(
                                 keyField == null ? null : present(JsonItems.field(element, keyField), defaults),
                                 JsonItems.value(element, schemas.encodes(RecordPart.VALUE))));
+            case raw -> new Source(new WholeInputReader(bytes, maxRecordBytes), textParser(defaults));
             case csv -> {
                 var rows = new CsvObjectReader(in, csvSettings(), kinds, maxRecordBytes);
                 yield new Source(
@@ -185,7 +211,27 @@ final class InputOptions {
         // A line of --format json can name its own message, so its parser encodes it.
         return format() == Format.json
                 ? plain
-                : new Source(plain.reader(), new EncodingParser(plain.parser(), schemas));
+                : new Source(plain.reader(), new EncodingParser(timed(plain, schemas.notation()), schemas));
+    }
+
+    private void checkWithoutSchema(InputNotation.Options given) {
+        require(
+                given.jsonEncoding() == null && !given.ignoresUnknownFields(),
+                "--json-encoding and --ignore-unknown-fields need --schema.");
+        require(
+                timeField != null || given.equals(InputNotation.Options.NONE),
+                "--date-order, --time-unit and --time-zone need --schema or --time-field.");
+    }
+
+    private RecordParser timed(Source source, InputNotation notation) {
+        String name = timeField;
+        if (name == null) {
+            return source.parser();
+        }
+        Function<byte[], String> text = source.reader() instanceof CsvObjectReader rows
+                ? _ -> rows.timeCell(name)
+                : json -> JsonItems.timeField(json, name);
+        return new TimeFieldParser(source.parser(), name, text, notation.times());
     }
 
     /** A record without its key would go to any partition. */

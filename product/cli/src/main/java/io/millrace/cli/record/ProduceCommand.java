@@ -10,10 +10,12 @@ import io.millrace.cli.command.Terminal;
 import io.millrace.cli.registry.EncodeOptions;
 import io.millrace.cli.registry.RecordEncoding;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.common.header.Header;
@@ -32,7 +34,8 @@ import picocli.CommandLine.Parameters;
         description = "Stops at the first record that the broker rejects. Prints a summary to stderr.",
         footer = """
             Lines end with LF or CRLF. UTF-16 input with a byte-order mark is converted to
-            UTF-8; other bytes are sent as they are.
+            UTF-8; other bytes are sent as they are. Input in gzip or zstd is decompressed.
+            Other binary files are refused; --format raw sends one as a single record.
 
             With --format json, each line is an object with any of the fields key, value,
             headers, timestamp and partition. The output of 'millrace consume --json' has this
@@ -47,6 +50,7 @@ import picocli.CommandLine.Parameters;
               echo hello | millrace produce greetings
               millrace produce orders --key-separator : --file orders.txt
               millrace produce orders --format csv --key-column id --file orders.csv
+              millrace produce clicks --time-field at --file clicks.jsonl.gz
               echo '{"id":1,"total":9.5}' | millrace produce orders --schema orders-value
               echo '{"key":"o-1","value":{"sum":12}}' |
                 millrace produce orders --format json\
@@ -119,11 +123,15 @@ public final class ProduceCommand extends CliCommand {
         RecordEncoding encoding = schemas.encoding(client);
         var run = new ProduceRun(topic, json, out(), err());
         try (var input = ProduceInput.open(file);
+                InputStream bytes = inputOptions.unpacked(input);
                 var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
                 var producer = new KafkaProducer<byte[], byte[]>(producerConfig(client, acks, compression))) {
-            InputOptions.Source source = inputOptions.open(input, defaults, encoding, MAX_RECORD_BYTES);
+            InputOptions.Source source = inputOptions.open(bytes, defaults, encoding, MAX_RECORD_BYTES);
             if (!input.isFile()) {
-                Terminal.hint("Type one record per line. Ctrl-D ends the input.");
+                Terminal.hint((inputOptions.format() == InputOptions.Format.raw
+                                ? "Type the record."
+                                : "Type one record per line.")
+                        + " Ctrl-D ends the input.");
             }
             inputOptions.note(file).ifPresent(err()::println);
             signal.onSignal(() -> {
@@ -138,6 +146,10 @@ public final class ProduceCommand extends CliCommand {
         }
         run.printSummary();
         CliException failure = run.failure();
+        OptionalLong oldestMs = run.oldestTimestampMs();
+        if (oldestMs.isPresent() && (failure == null || failure.exitCode() != ExitCode.UNREACHABLE)) {
+            OldTimestamps.warning(client, topic, oldestMs.getAsLong()).ifPresent(err()::println);
+        }
         if (failure != null) {
             throw failure;
         }

@@ -8,6 +8,7 @@ import io.millrace.cli.command.Terminal;
 import io.millrace.cli.input.InputPlace;
 import io.millrace.cli.input.InputReader;
 import io.millrace.cli.input.RecordFormatException;
+import io.millrace.cli.input.UnreadableInputException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.ProgressLine;
 import io.millrace.migration.admin.AdminResponses;
@@ -19,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -57,6 +59,7 @@ final class ProduceRun {
     private long records;
     private long bytes;
     private long backlogBytes;
+    private long oldestTimestampMs = Long.MAX_VALUE;
     private volatile @Nullable CliException failure;
     private volatile boolean interrupted;
     private boolean summaryPrinted;
@@ -141,6 +144,13 @@ final class ProduceRun {
         return failure;
     }
 
+    /** The smallest timestamp in the input; empty if it has none, or if no record was written. */
+    synchronized OptionalLong oldestTimestampMs() {
+        return records == 0 || oldestTimestampMs == Long.MAX_VALUE
+                ? OptionalLong.empty()
+                : OptionalLong.of(oldestTimestampMs);
+    }
+
     private boolean isStopped() {
         return failure != null || interrupted;
     }
@@ -156,6 +166,8 @@ final class ProduceRun {
             return item == null ? null : parser.parse(item);
         } catch (RecordFormatException e) {
             failAtInput(producer, reader.place().subject() + " is invalid and was not sent: " + e.getMessage(), e);
+        } catch (UnreadableInputException e) {
+            failAtInput(producer, "Cannot read the input: " + e.getMessage(), e);
         } catch (CharacterCodingException e) {
             failAtInput(
                     producer,
@@ -187,7 +199,7 @@ final class ProduceRun {
     private void send(Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, InputPlace place) {
         int size = size(next.key()) + size(next.value());
         int weight = size + size(next.headers()) + RECORD_OVERHEAD_BYTES;
-        startSend(place, weight);
+        startSend(place, weight, next.timestamp());
         try {
             var _ = producer.send(next, (metadata, error) -> complete(metadata, error, place, size, weight));
         } catch (RuntimeException e) {
@@ -199,7 +211,10 @@ final class ProduceRun {
         }
     }
 
-    private synchronized void startSend(InputPlace place, int weight) {
+    private synchronized void startSend(InputPlace place, int weight, @Nullable Long timestampMs) {
+        if (timestampMs != null) {
+            oldestTimestampMs = Math.min(oldestTimestampMs, timestampMs);
+        }
         blocked = place;
         backlogBytes += weight;
     }

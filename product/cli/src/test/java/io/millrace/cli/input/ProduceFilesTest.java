@@ -9,9 +9,11 @@ import io.millrace.cli.migration.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -95,6 +97,15 @@ class ProduceFilesTest {
                         "produce keyed --format csv --key-column id --file " + write("keyed.csv", "id,n\n,kg\n")))
                 .contains("Line 2 is invalid and was not sent: its key is empty");
         assertThat(consumed("keyed", "")).containsExactly("a=1", "b=2");
+    }
+
+    @Test
+    void readsObjectsWithAKeyFieldAsEditorsSaveThem() throws IOException {
+        for (String text : List.of("```json\r// note\r{\"id\":1}\r```\r", "[\n {\"id\": 1}\n]\n")) {
+            cluster.run("produce saved --key-field id --file " + write("saved", text));
+        }
+
+        assertThat(consumed("saved", "")).containsExactly("1={\"id\":1}", "1={\"id\":1}");
     }
 
     @Test
@@ -265,6 +276,80 @@ class ProduceFilesTest {
 
         assertThat(cluster.run(ExitCode.USAGE, "produce open --schema open --file " + write("f", "{\"x\":[NaN]}")))
                 .contains("Field 'x[]' is NaN");
+    }
+
+    @Test
+    void unpacksAFileAndSaysWhatItHasSentOfADamagedOne() throws IOException {
+        Path file = directory.resolve("rows.csv.gz");
+        try (var out = new GZIPOutputStream(Files.newOutputStream(file))) {
+            out.write("\uFEFFid\ta\nk\t€\n".getBytes(UTF_16LE));
+        }
+
+        cluster.run("produce packed --format csv --key-column id --file " + file);
+        Files.writeString(file, "more", StandardOpenOption.APPEND);
+
+        assertThat(consumed("packed", "")).containsExactly("k={\"id\":\"k\",\"a\":\"€\"}");
+        assertThat(cluster.run(ExitCode.USAGE, "produce packed --file " + file))
+                .contains("add --format csv", "other bytes follow", "The 2 records before it were sent.");
+    }
+
+    @Test
+    void sendsABinaryFileOnlyIfItIsAskedTo() throws IOException {
+        String produce =
+                "produce binary --file " + Files.write(directory.resolve("binary"), new byte[] {-1, 0, '\r', '\n', -2});
+
+        assertThat(cluster.run(ExitCode.USAGE, produce)).contains("it is binary", "Nothing was sent.");
+        cluster.run(produce + " --format raw");
+        cluster.run(produce + " --format text");
+
+        assertThat(jsonLines("binary"))
+                .map(line -> new JsonMapper().readTree(line).path("valueBase64").asText())
+                .containsExactly("/wANCv4=", "/wA=", "/g==");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            iso      | --time-field at                                   | {"at": "2020-01-31T13:00:00.5+01:00"}//
+            millis   | --time-field a.at --format array                  | [{"a": {"at": 1580472000500}}]
+            seconds  | --time-field at --time-unit seconds               | {"at": 1.5804720005E9}
+            cells    | --time-column at --format csv --time-zone Etc/GMT-1 | n;At/1;31.01.2020 13:00:00.5
+            """)
+    void takesTimestampsFromAFieldAndWarnsOfRetention(String topic, String options, String lines) throws IOException {
+        String output =
+                cluster.run("produce " + topic + " " + options + " --file " + write("times", lines.replace('/', '\n')));
+
+        assertThat(output).contains("1 record ", "config set --topic " + topic + " retention.ms=-1");
+        assertThat(jsonLines(topic)).singleElement().asString().contains("\"timestamp\":1580472000500");
+    }
+
+    @Test
+    void warnsOnlyIfTheTopicDoesNotKeepOldTimes() throws IOException {
+        String produce = "produce kept --time-field at --file " + write("kept", "{\"at\":1580472000500}");
+        cluster.run("topic create kept --config retention.ms=-1");
+
+        assertThat(cluster.run(produce)).doesNotContain("Warning");
+        assertThat(cluster.run(ExitCode.USAGE, "consume kept --until-end --from 1580472000500"))
+                .contains("write @1580472000500");
+        cluster.run("config set --topic kept message.timestamp.type=LogAppendTime");
+        assertThat(cluster.run(produce)).contains("has replaced the times");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"at": 1580472000}             | --time-unit seconds
+            {"at": 2020}                   | no clear unit
+            {"at": "2020-01-31 12:00"}     | --time-zone
+            {"at": "03/02/2020 12:00Z"}    | --date-order
+            {"at": "1969-01-01T00:00:00Z"} | before 1970
+            {"at": {"s": 1}}               | must be like
+            {"at": null}                   | is empty
+            {"ta": 1}                      | no field 'at' for the time
+            {"at": 1e9999999999}           | a number is out of range
+            {"at": [1}                     | no matching opening bracket. Nothing
+            """)
+    void refusesATimeThatIsNotClear(String json, String reason) throws IOException {
+        assertThat(cluster.run(ExitCode.USAGE, "produce unclear --time-field at --file " + write("unclear", json)))
+                .contains("Line 1 is invalid", reason, "Nothing was sent.");
     }
 
     private Path write(String name, String text) throws IOException {

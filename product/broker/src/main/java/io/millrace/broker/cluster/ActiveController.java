@@ -1,5 +1,8 @@
 package io.millrace.broker.cluster;
 
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import io.millrace.metadata.BrokerRegistration;
 import java.util.HashSet;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
@@ -44,6 +47,10 @@ final class ActiveController {
     /** Members that have been admitted but have not registered, with the time at which this broker learned of them. */
     private volatile Map<ClusterMember, Long> unregisteredSince = Map.of();
 
+    private @Nullable StepDown stepDown;
+
+    private record StepDown(CompletableFuture<?> fenced, List<String> successors) {}
+
     ActiveController(int brokerId, QuorumMembership membership, ControllerTasks tasks, long heartbeatNanos) {
         this.heartbeatNanos = heartbeatNanos;
         this.transfers = new TransferAttempts(ControllerTransfer.of(brokerId, membership));
@@ -78,7 +85,7 @@ final class ActiveController {
                     .ifPresent(tasks::setFormerController);
         }
         tasks.tick();
-        stepDownIfUnreachable();
+        stepDownIfUnreachable(image);
         updateUnregistered(image, nowNanos);
         // The image may be older than the new term, and lack brokers that have joined since.
         voters.tick(image, nowNanos, currentTerm.isPresent() && !termChanged);
@@ -88,7 +95,14 @@ final class ActiveController {
      * The quorum runs on the connections that its leader opens, and heartbeats on those that the brokers open. A controller that nobody can
      * connect to would stay the leader, and fence all other brokers.
      */
-    private void stepDownIfUnreachable() {
+    private void stepDownIfUnreachable(ClusterImage image) {
+        @Nullable StepDown begun = stepDown;
+        if (begun != null && begun.fenced().isDone()) {
+            stepDown = null;
+            if (term.isPresent() && !transfers.isRunning()) {
+                var _ = transfers.start(begun.successors());
+            }
+        }
         Set<Integer> overdue = tasks.overdueBrokers(heartbeatNanos);
         if (overdue.size() < 2) {
             return;
@@ -99,15 +113,18 @@ final class ActiveController {
             return;
         }
         tasks.extendSessions(overdue);
-        if (!transfers.isRunning()) {
-            String successor = transfers.start(cutOff.stream()
-                    .map(voter -> RatisSettings.peerId(voter.brokerId(), voter.directory()))
-                    .toList());
+        @Nullable BrokerRegistration self = image.brokers().get(brokerId);
+        if (stepDown == null && !transfers.isRunning()) {
             LOG.warn(
-                    "The brokers {} answer this controller, but their heartbeats do not arrive. Transferring the controller role to"
-                            + " broker {}. Check that other brokers can connect to the advertised address of this one",
-                    cutOff.stream().map(QuorumState.Member::brokerId).toList(),
-                    RatisSettings.brokerId(successor));
+                    "The brokers {} answer this controller, but their heartbeats do not arrive. They take over its partitions and"
+                            + " its role. Check that other brokers can connect to the advertised address of this one",
+                    cutOff.stream().map(QuorumState.Member::brokerId).toList());
+            // First, because afterwards it gets no metadata, and could not name the new leaders to its clients.
+            stepDown = new StepDown(
+                    self == null ? CompletableFuture.completedFuture(null) : tasks.fence(self),
+                    cutOff.stream()
+                            .map(voter -> RatisSettings.peerId(voter.brokerId(), voter.directory()))
+                            .toList());
         }
     }
 

@@ -21,6 +21,7 @@ final class ControllerLoss {
     private static final Logger LOG = LoggerFactory.getLogger(ControllerLoss.class);
 
     private final ClientControl clients;
+    private final long sessionNanos;
 
     /** The others fence a broker after its session, and need a moment to tell clients. */
     private final long firstDisconnectNanos;
@@ -30,6 +31,7 @@ final class ControllerLoss {
 
     ControllerLoss(ClientControl clients, long sessionNanos) {
         this.clients = clients;
+        this.sessionNanos = sessionNanos;
         firstDisconnectNanos = sessionNanos + sessionNanos / 4;
         nextDisconnectNanos = firstDisconnectNanos;
     }
@@ -50,8 +52,8 @@ final class ControllerLoss {
         long silent = others.stream().filter(voter -> !voter.refusesConnections()).count();
         setPatience(silent >= majority ? PATIENCE : SHORT_PATIENCE);
         if (silentNanos >= nextDisconnectNanos) {
-            // Repeated, because the others may have elected new leaders only later.
-            nextDisconnectNanos = 2 * silentNanos;
+            // Repeated, because the others may have elected new leaders only later. After two sessions, the intervals double.
+            nextDisconnectNanos = silentNanos + Math.max(sessionNanos / 4, silentNanos - 2 * sessionNanos);
             clients.disconnectClients();
         }
     }

@@ -46,12 +46,12 @@ class ControllerLossTest implements ClientControl {
 
         beSilentUntil(50, SELF, SILENT, SILENT);
         assertThat(patience).isEqualTo(ControllerLoss.PATIENCE);
-        assertThat(disconnects).containsExactly(10L, 20L, 40L);
+        assertThat(disconnects).containsExactly(10L, 12L, 14L, 16L, 18L, 20L, 24L, 32L, 48L);
 
         beSilentUntil(0, SELF, SILENT, SILENT);
         assertThat(patience).isZero();
         beSilentUntil(10, SELF, SILENT, SILENT);
-        assertThat(disconnects).endsWith(40L, 10L);
+        assertThat(disconnects).endsWith(48L, 10L);
     }
 
     @Test

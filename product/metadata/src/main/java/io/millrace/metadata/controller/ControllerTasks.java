@@ -1,5 +1,6 @@
 package io.millrace.metadata.controller;
 
+import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
@@ -155,6 +156,11 @@ public final class ControllerTasks {
     /** See {@link BrokerLiveness#extendSessions}. */
     public void extendSessions(Set<Integer> brokers) {
         withLock(() -> liveness.extendSessions(brokers, nanoTime.getAsLong()));
+    }
+
+    /** Fences a broker until its next heartbeat. */
+    public CompletableFuture<?> fence(BrokerRegistration broker) {
+        return log.submit(new ChangeBrokerState(broker.id(), broker.epoch(), BrokerState.FENCED), term);
     }
 
     /** See {@link BrokerLiveness#mayRegister}. NOT_CONTROLLER if another broker has to decide. */

@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * A firewall cuts links of one of four brokers, while Java clients with default timeouts run. Each case prints when they work again.
+ * A firewall cuts links of one of four brokers, while Java clients with default timeouts run. Each case prints their longest wait.
  * {@code -Dcases=REGEX} selects cases by their names.
  */
 @ResourceLock(Network.INTERFACES)
@@ -43,6 +43,9 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 class NetworkFaultsIT {
     private static final int BROKERS = 4;
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
+
+    /** Longer than a session, so that the cluster reacts even if clients have noticed nothing. */
+    private static final Duration FAULT_MIN = Duration.ofSeconds(12);
 
     private static Network network;
     private static StartedCluster cluster;
@@ -145,16 +148,22 @@ class NetworkFaultsIT {
         JavaClients clients = new JavaClients(cluster.broker(victim).bootstrap());
         KafkaProducer<String, String> producer = clients.producer(Map.of("delivery.timeout.ms", 600_000));
         KafkaConsumer<String, String> consumer = clients.consumer(Map.of("auto.offset.reset", "earliest"));
+        List<String> acknowledged = new ArrayList<>();
         try {
             consumer.assign(all.stream().map(id -> new TopicPartition(topic, id)).toList());
-            sendAndRead(producer, consumer, topic, all, "before");
-            long startNanos = System.nanoTime();
+            acknowledged.addAll(sendAndRead(producer, consumer, topic, all, "before"));
             try {
                 block(fault, victim, peer);
-                sendAndRead(producer, consumer, topic, usable, "during");
+                long startNanos = System.nanoTime();
+                long longestNanos = 0;
+                while (System.nanoTime() - startNanos < FAULT_MIN.toNanos()) {
+                    long roundNanos = System.nanoTime();
+                    acknowledged.addAll(sendAndRead(producer, consumer, topic, usable, "after " + acknowledged.size()));
+                    longestNanos = Math.max(longestNanos, System.nanoTime() - roundNanos);
+                }
                 System.out.printf(
-                        "%s: clients work again after %d s%n",
-                        fault, Duration.ofNanos(System.nanoTime() - startNanos).toSeconds());
+                        "%s: clients wait for up to %d s%n",
+                        fault, Duration.ofNanos(longestNanos).toSeconds());
             } finally {
                 network.unblock();
             }
@@ -165,10 +174,7 @@ class NetworkFaultsIT {
         cluster.awaitAllInSync();
         assertThat(cluster.clients().readAll(topic, BROKERS))
                 .extracting(ConsumerRecord::value)
-                .containsExactlyInAnyOrderElementsOf(Stream.concat(
-                                all.stream().map(id -> "before " + id),
-                                usable.stream().map(id -> "during " + id))
-                        .toList());
+                .containsExactlyInAnyOrderElementsOf(acknowledged);
     }
 
     private static void block(Fault fault, int victim, int peer) {
@@ -187,7 +193,8 @@ class NetworkFaultsIT {
         to.forEach(id -> network.block(victim, id, cluster.broker(id).port(), fault.silent()));
     }
 
-    private static void sendAndRead(
+    /** Returns the values, one for each partition. */
+    private static List<String> sendAndRead(
             KafkaProducer<String, String> producer,
             KafkaConsumer<String, String> consumer,
             String topic,
@@ -199,14 +206,16 @@ class NetworkFaultsIT {
             sent.add(producer.send(new ProducerRecord<>(topic, partition, null, text + " " + partition)));
             unread.add(text + " " + partition);
         }
+        List<String> values = List.copyOf(unread);
         await().pollInSameThread()
-                .pollInterval(Duration.ofMillis(1))
+                .pollInterval(Duration.ofMillis(200))
                 .atMost(TIMEOUT)
                 .untilAsserted(() -> {
                     consumer.poll(Duration.ofMillis(200)).forEach(record -> unread.remove(record.value()));
                     assertThat(unread).as("records that are not read").isEmpty();
                     assertThat(sent).allMatch(each -> each.state() == Future.State.SUCCESS, "is acknowledged");
                 });
+        return values;
     }
 
     private static String createTopic(Map<Integer, List<Integer>> replicas) {

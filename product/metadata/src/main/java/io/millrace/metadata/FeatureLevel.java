@@ -49,12 +49,15 @@ public final class FeatureLevel {
     /** Share groups with back-off, delay and key order, and the redrive of dead letters. */
     public static final int QUEUES = DISK_FAULTS;
 
+    /** Clusters use different producer ids, and no id is used again after a loss. */
+    public static final int IDENTITIES = 10;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.
      */
     public static final int LATEST =
-            Math.clamp(Integer.getInteger("millrace.feature.level", DISK_FAULTS), SINGLE_NODE, DISK_FAULTS);
+            Math.clamp(Integer.getInteger("millrace.feature.level", IDENTITIES), SINGLE_NODE, IDENTITIES);
 
     private FeatureLevel() {}
 

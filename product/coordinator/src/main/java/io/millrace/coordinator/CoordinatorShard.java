@@ -14,10 +14,16 @@ public interface CoordinatorShard<C, R> {
     CoordinatorResult<C, R> decide(C command, Timestamps now);
 
     /**
-     * Applies a change. Nothing else changes the state. All state is in {@link UndoMap}s, so that the runtime can undo changes whose append
+     * Applies a change. Nothing else changes the state of a loaded shard. All state is in {@link UndoMap}s, so that the runtime can undo changes whose append
      * has failed.
      */
     void replay(R change);
+
+    /** Called during a load, in the order of the log, for offsets without records. These were compacted away or given up. */
+    default void skipped(long offsets) {}
+
+    /** Called at the end of a load if the log has offsets that were given up, so that the state may be outdated. */
+    default void recordsLost() {}
 
     /**
      * The terms on which a command may make the state grow. Called before its changes are replayed.

@@ -1,5 +1,6 @@
 package io.millrace.coordinator;
 
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.protocol.state.StateBudget;
 import java.nio.ByteBuffer;
@@ -27,6 +28,8 @@ final class ShardLoader<C, R> {
     private final CoordinatorShard<C, R> shard;
     private final TreeSet<Short> unknownTypes = new TreeSet<>();
     private long records;
+    private long nextOffset;
+    private boolean hasLostRecords;
     private volatile boolean cancelled;
 
     ShardLoader(String name, CoordinatorShardFactory<C, R> factory, int shard) {
@@ -61,17 +64,28 @@ final class ShardLoader<C, R> {
             if (cancelled) {
                 throw new CancellationException("this broker no longer leads the partition");
             }
+            hasLostRecords |= RecordBatchFormat.isGap(batches, position);
             if (batch.isControlBatch()) {
                 replayMarker(batch, TransactionMarker.read(batches, position));
             } else {
                 batch.forEach(record -> replay(batch, record));
             }
+            skipTo(batch.nextOffset());
             position += batch.sizeInBytes();
         }
         undo.discardBefore(undo.mark());
     }
 
+    private void skipTo(long offset) {
+        if (offset > nextOffset) {
+            shard.skipped(offset - nextOffset);
+            nextOffset = offset;
+        }
+    }
+
     private void replayMarker(RecordBatch batch, @Nullable TransactionMarker marker) {
+        skipTo(batch.baseOffset());
+        nextOffset = batch.nextOffset();
         if (marker != null) {
             factory.transactionEnded(batch.producerId(), batch.producerEpoch(), marker)
                     .ifPresent(shard::replay);
@@ -80,6 +94,8 @@ final class ShardLoader<C, R> {
 
     private void replay(RecordBatch batch, Record record) {
         records++;
+        skipTo(record.offset());
+        nextOffset = record.offset() + 1;
         ByteBuffer key = record.key();
         Optional<R> change = factory.decode(key, record.value());
         if (change.isEmpty()) {
@@ -93,6 +109,9 @@ final class ShardLoader<C, R> {
 
     /** The loaded shard, ready for commands. */
     ActiveShard<C, R> activate(ShardLimits limits, StateBudget budget) {
+        if (hasLostRecords) {
+            shard.recordsLost();
+        }
         return new ActiveShard<>(name, factory, shard, undo, limits, budget);
     }
 }

@@ -211,4 +211,9 @@ public final class RecordBatchFormat {
                 false);
         return batch.flip();
     }
+
+    /** Whether a batch is an {@link #emptyBatch}. Compaction leaves the timestamp in those that it empties. */
+    public static boolean isGap(ByteBuffer header, int at) {
+        return recordCount(header, at) == 0 && producerId(header, at) == -1 && maxTimestamp(header, at) == -1;
+    }
 }

@@ -17,8 +17,8 @@ public final class RecordImport {
     /** The most offsets that the batches of one partition may cover in a request: they must fit into one segment. */
     public static final int OFFSETS_MAX = Integer.MAX_VALUE;
 
-    /** A cluster counts its own producer ids from 0, and never gets here. */
-    private static final long FIRST_PRODUCER_ID = 1L << 48;
+    /** The producer ids that a cluster assigns stay below this one. */
+    public static final long FIRST_PRODUCER_ID = 1L << 48;
 
     private RecordImport() {}
 

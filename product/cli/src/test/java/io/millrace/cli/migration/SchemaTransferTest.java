@@ -112,9 +112,9 @@ class SchemaTransferTest {
         source.run("config set --topic orders value.schema.payload.validation=true");
     }
 
-    /** Returns all that an export has, except for the revision. */
+    /** Returns all that an export has, except for the revision and the highest id. */
     private static List<String> contents(LocalCluster cluster) throws IOException {
-        return RegistryExport.read(cluster.registry(), -1, page -> page)
+        return RegistryExport.read(cluster.registry(), -1, page -> page.replaceFirst("\"highestId\":\\d+", ""))
                 .orElseThrow()
                 .pages();
     }

@@ -8,14 +8,17 @@ import io.millrace.coordinator.transaction.TransactionShardChange.Logged;
 import io.millrace.coordinator.transaction.TransactionShardCommand.Init;
 import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
 import java.util.List;
+import java.util.function.LongPredicate;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a transactional id to a new producer. This fences the previous producer and aborts its ongoing transaction. A client that names its
  * previous id and epoch succeeds only if no other producer has taken over since (KIP-360, KIP-588).
+ *
+ * @param hasLostEpochs whether later epochs of a producer id may have been used, according to records that are lost
  */
-record InitProducerId(EndTxn endTxn) {
+record InitProducerId(EndTxn endTxn, LongPredicate hasLostEpochs) {
 
     CoordinatorResult<TransactionShardCommand, TransactionShardChange> init(
             @Nullable Transaction current, Init init, Timestamps now) {
@@ -58,9 +61,9 @@ record InitProducerId(EndTxn endTxn) {
                 : save(current.withProducer(given, init.expected(), init.timeoutMs(), now), init.replyHandle());
     }
 
-    private static CoordinatorResult<TransactionShardCommand, TransactionShardChange> nextEpoch(
+    private CoordinatorResult<TransactionShardCommand, TransactionShardChange> nextEpoch(
             Transaction current, Init init, Timestamps now) {
-        if (current.isEpochExhausted()) {
+        if (current.isEpochExhausted() || hasLostEpochs.test(current.producer().id())) {
             return replaceId(current, init.expected(), init.timeoutMs(), init.newProducerId(), init.replyHandle(), now);
         }
         Producer next = new Producer(
@@ -68,7 +71,7 @@ record InitProducerId(EndTxn endTxn) {
         return save(current.withProducer(next, init.expected(), init.timeoutMs(), now), init.replyHandle());
     }
 
-    /** Continues with a new producer id, because the epochs of the current one are exhausted. */
+    /** Continues with a new producer id, because the epochs of the current one are exhausted or not known. */
     static CoordinatorResult<TransactionShardCommand, TransactionShardChange> replaceId(
             Transaction current,
             Producer clientProducer,

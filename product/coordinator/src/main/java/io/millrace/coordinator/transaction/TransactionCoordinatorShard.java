@@ -21,10 +21,12 @@ import io.millrace.coordinator.transaction.record.TransactionStatus;
 import io.millrace.protocol.state.HeapSizes;
 import io.millrace.protocol.state.StateBudget.Priority;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -62,6 +64,9 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
     /** The most partitions that an ended transaction of each id had. Has all ids, so that it shares their strings. */
     private final UndoMap<String, Integer> earlierPartitions;
 
+    /** Ids that are replaced by the next InitProducerId. Does not change after the load. */
+    private final Set<Long> producersWithLostEpochs = new HashSet<>();
+
     private final EndTxn endTxn;
     private final InitProducerId initProducerId;
 
@@ -71,7 +76,7 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
         this.transactions = new UndoMap<>(undo, TransactionCoordinatorShard::heapBytes);
         this.earlierPartitions = new UndoMap<>(undo);
         this.endTxn = new EndTxn(markerWriter);
-        this.initProducerId = new InitProducerId(endTxn);
+        this.initProducerId = new InitProducerId(endTxn, producersWithLostEpochs::contains);
     }
 
     private static long heapBytes(String id, Transaction transaction) {
@@ -213,6 +218,11 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
                 earlierPartitions.remove(removed.id());
             }
         }
+    }
+
+    @Override
+    public void recordsLost() {
+        transactions.values().forEach(each -> producersWithLostEpochs.add(each.producer().id()));
     }
 
     private void put(Transaction next) {

@@ -28,6 +28,9 @@ public final class SchemaImport {
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final JsonMapper JSON = new JsonMapper();
 
+    /** The source may have assigned further ids after it was saved, and clients and other systems still have them. */
+    private static final int SKIPPED_IDS = 1_000;
+
     private final RegistryClient target;
     private final TransferWarnings warnings;
     private final Purpose purpose;
@@ -97,8 +100,14 @@ public final class SchemaImport {
     }
 
     public void restore(List<SavedPage> pages) {
+        long highestId = 0;
         for (SavedPage page : pages) {
-            add(read(page));
+            ObjectNode parsed = parse(read(page));
+            highestId = Math.max(highestId, parsed.path("highestId").asInt());
+            add(parsed);
+        }
+        if (purpose == Purpose.RESTORE_CLUSTER && highestId > 0 && highestId < Integer.MAX_VALUE / 2) {
+            add(JSON.createObjectNode().put("highestId", highestId + SKIPPED_IDS));
         }
     }
 

@@ -51,6 +51,11 @@ public final class Changes {
         return ++highestId;
     }
 
+    /** Leaves one id unused, above all that the state has. */
+    void skipId() {
+        reserveIds(Math.clamp(state.highestKnownId() + 1L, 0, Integer.MAX_VALUE));
+    }
+
     /** Keeps the registry from choosing this id or a lower one. */
     public void reserveIds(int highest) {
         highestId = Math.max(highestId, highest);

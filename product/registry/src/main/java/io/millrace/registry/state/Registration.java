@@ -27,7 +27,7 @@ public record Registration(
             return Optional.empty();
         }
         requireMode(state.settings(), subject);
-        int number = state.subject(subject).nextVersion();
+        int number = state.nextVersion(subject);
         if (version != 0 && version != number) {
             throw new RegistryException(
                     ErrorCode.INVALID_SCHEMA,

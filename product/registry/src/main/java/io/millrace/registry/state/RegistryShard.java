@@ -10,6 +10,7 @@ import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.coordinator.UndoMap;
 import io.millrace.protocol.state.StateBudget.Priority;
+import io.millrace.registry.state.RegistryRecord.Counters;
 import io.millrace.registry.state.RegistryStore.Written;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,9 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
 
     private final UndoMap<String, RegistryState> current;
     private final Consumer<RegistryState> onCommitted;
+
+    /** Whether the load has found offsets without records after the last {@link Counters}. */
+    private boolean mayHaveLostIds;
 
     sealed interface Command {}
 
@@ -60,6 +64,9 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
         Changes changes = new Changes(state(), now.wallMs());
         return switch (command) {
             case Loaded _ -> {
+                if (mayHaveLostIds) {
+                    changes.skipId(); // writes the counters, before compaction hides the missing offsets
+                }
                 Deletions.removeLeftovers(changes);
                 yield result(changes, List.of());
             }
@@ -87,6 +94,19 @@ final class RegistryShard implements CoordinatorShard<RegistryShard.Command, Reg
     @Override
     public void replay(RegistryRecord change) {
         current.put(KEY, state().apply(change));
+        mayHaveLostIds &= !(change instanceof Counters);
+    }
+
+    /**
+     * Each missing record may have been a write, and have assigned an id. Compaction keeps the last counters, so later ones replace this
+     * estimate unless they are lost.
+     */
+    @Override
+    public void skipped(long offsets) {
+        RegistryState state = state();
+        int highestId = Math.clamp(state.highestKnownId() + offsets, 0, Integer.MAX_VALUE);
+        current.put(KEY, state.apply(new Counters(highestId, state.revision() + offsets)));
+        mayHaveLostIds = true;
     }
 
     @Override

@@ -61,6 +61,22 @@ public final class RegistryState {
         return counters.highestId();
     }
 
+    /** Above {@link #highestId} if the counters of a write are lost, and its other records are not. */
+    int highestKnownId() {
+        int stored = schemas.byId().isEmpty() ? 0 : schemas.byId().lastKey();
+        int retired = schemas.retired().isEmpty() ? 0 : schemas.retired().lastKey();
+        return Math.max(highestId(), Math.max(stored, retired));
+    }
+
+    /** The number of a subject's next version. Skips lost versions that other schemas refer to, whose meaning would change. */
+    int nextVersion(String subject) {
+        int number = subject(subject).nextVersion();
+        while (number < Integer.MAX_VALUE && schemas.referring(subject, number).findAny().isPresent()) {
+            number++;
+        }
+        return number;
+    }
+
     /** Identifies a committed state, also on another leader. */
     public long revision() {
         return counters.revision();

@@ -6,6 +6,7 @@ import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.ShardLog;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.WakeTimer;
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.storage.TransactionVerificationState;
@@ -17,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.IntPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.compress.Compression;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 /** The registry's partition in memory, with a leader on it. Appends fail as the test chooses. */
 final class FaultyLog implements ShardLog, AutoCloseable {
     private final List<SimpleRecord> records;
+    private final IntPredicate isGivenUp;
     private final RegistryCoordinator coordinator;
     private final RegistryApi api;
     private volatile Supplier<Outcome> outcomes = () -> Outcome.COMMIT;
@@ -40,6 +43,12 @@ final class FaultyLog implements ShardLog, AutoCloseable {
     }
 
     FaultyLog(List<SimpleRecord> records, int batchBytesMax, StateBudget budget) {
+        this(records, _ -> false, batchBytesMax, budget);
+    }
+
+    /** @param isGivenUp selects the offsets that have an empty batch in place of their record */
+    FaultyLog(List<SimpleRecord> records, IntPredicate isGivenUp, int batchBytesMax, StateBudget budget) {
+        this.isGivenUp = isGivenUp;
         this.records = new CopyOnWriteArrayList<>(records);
         WakeTimer atOnce = (_, task) -> {
             task.run();
@@ -97,8 +106,13 @@ final class FaultyLog implements ShardLog, AutoCloseable {
 
     @Override
     public CompletableFuture<Void> replay(int shard, int leaderEpoch, Consumer<ByteBuffer> sink, Executor reader) {
-        sink.accept(MemoryRecords.withRecords(Compression.NONE, records.toArray(SimpleRecord[]::new))
-                .buffer());
+        for (int offset = 0; offset < records.size(); offset++) {
+            sink.accept(
+                    isGivenUp.test(offset)
+                            ? RecordBatchFormat.emptyBatch(offset, offset, 0)
+                            : MemoryRecords.withRecords(offset, Compression.NONE, records.get(offset))
+                                    .buffer());
+        }
         return CompletableFuture.allOf();
     }
 

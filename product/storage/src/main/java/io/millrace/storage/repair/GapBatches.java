@@ -120,11 +120,4 @@ final class GapBatches {
         }
         return all.flip();
     }
-
-    /** Whether a batch is one of {@link RecordBatchFormat#emptyBatch}. Compaction leaves the timestamp in those that it empties. */
-    static boolean isGap(ByteBuffer header, int at) {
-        return RecordBatchFormat.recordCount(header, at) == 0
-                && RecordBatchFormat.producerId(header, at) == NONE
-                && RecordBatchFormat.maxTimestamp(header, at) == NONE;
-    }
 }

@@ -72,7 +72,7 @@ final class SegmentRewrite {
         }
         List<AbortedRecords> droppable = rule == null ? List.of() : droppable(from, part);
         for (ByteBuffer batch : CopyParts.checkedBatches(part.batches())) {
-            if (GapBatches.isGap(batch, 0)) {
+            if (RecordBatchFormat.isGap(batch, 0)) {
                 acceptGap(
                         Math.max(from, RecordBatchFormat.baseOffset(batch, 0)),
                         Math.min(part.endOffset() - 1, RecordBatchFormat.lastOffset(batch, 0)),

@@ -255,7 +255,7 @@ class ReleasedDataIT {
                     .containsExactly("{\"to\":{\"city\":\"Oslo\"}}", "{\"items\":3}", "{\"paid\":true}");
             Path schema = Files.writeString(archives.resolve("next.avsc"), "\"int\"");
             assertThat(millrace(broker, "schema", "register", "orders-value", schema.toString()))
-                    .contains("version 4", "id 6");
+                    .contains("version 4", source.equals("data") ? "id 6" : "id 1006");
         }
     }
 

@@ -192,7 +192,7 @@ public final class ShareGroupUpdate {
     private void addStatePartitions(Map<Uuid, Integer> partitionCounts) {
         Map<Uuid, ShareStateTopic> all = new HashMap<>();
         group.statePartitions().stream()
-                .filter(topic -> image.topicNames().containsKey(topic.id()))
+                .filter(topic -> image.topicNames().containsKey(topic.id()) || image.isUnknown(topic.id()))
                 .forEach(topic -> all.put(topic.id(), topic));
         partitionCounts.forEach((id, count) -> {
             String name = topics.name(id);

@@ -192,9 +192,10 @@ public record ClusterImage(
 
     /** Whether the image neither has a topic nor proves its deletion. Always false at feature levels that keep no such proof. */
     public boolean isUnknown(Uuid topicId) {
+        Uuid currentId = deleted.currentId(topicId);
         return featureLevel >= FeatureLevel.DISK_FAULTS
-                && !topicNames.containsKey(topicId)
-                && !deleted.currentIds().containsKey(topicId)
+                && !topicNames.containsKey(currentId)
+                && !deleted.kept().containsKey(currentId)
                 && !deleted.discarded().contains(topicId);
     }
 

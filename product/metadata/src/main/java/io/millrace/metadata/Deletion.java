@@ -4,7 +4,8 @@ import org.apache.kafka.common.Uuid;
 import org.pcollections.PMap;
 
 /**
- * One deletion of a topic that can be restored, or was restored.
+ * One deletion of a topic that can be restored, or was restored. A topic that the metadata has lost has one too, from the time when a
+ * broker found its logs.
  *
  * @param topicId the id that the topic had
  * @param name the name that the topic had
@@ -13,6 +14,8 @@ import org.pcollections.PMap;
  */
 public record Deletion(
         Uuid topicId, String name, long timeMs, int lastLeaderEpoch, PMap<Long, TransactionOutcome> transactions) {
+    /** The last leader epoch of a lost topic, until its logs are read for the adoption. */
+    public static final int UNKNOWN_EPOCH = -1;
 
     /**
      * The marker of a transaction.
@@ -21,6 +24,10 @@ public record Deletion(
      */
     public record TransactionOutcome(
             long producerId, short producerEpoch, boolean commit, int coordinatorEpoch, short version) {}
+
+    public boolean awaitsAdoption() {
+        return lastLeaderEpoch == UNKNOWN_EPOCH;
+    }
 
     public Deletion with(TransactionOutcome outcome) {
         return new Deletion(topicId, name, timeMs, lastLeaderEpoch, transactions.plus(outcome.producerId(), outcome));

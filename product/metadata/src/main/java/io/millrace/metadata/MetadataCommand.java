@@ -193,6 +193,13 @@ public sealed interface MetadataCommand {
     /** Allocates a block of producer ids to a broker. The result is {@link CommandResult.ProducerIds}. */
     record AllocateProducerIds(int brokerId, int count) implements MetadataCommand {}
 
+    /**
+     * Skips producer ids, so that another cluster, or a copy of this one, is unlikely to assign the same.
+     *
+     * @param random decides how many
+     */
+    record SkipProducerIds(long random) implements MetadataCommand {}
+
     /** Creates a user, or replaces the user's credential for a mechanism. */
     record SetScramCredential(String user, ScramMechanism mechanism, StoredScramCredential credential)
             implements MetadataCommand {}
@@ -281,6 +288,15 @@ public sealed interface MetadataCommand {
 
     /** Gives up a broker's replicas of a deleted topic. The broker deletes their files only when this is applied. */
     record FreeDeletedReplicas(int brokerId, Uuid topicId, List<Integer> partitions) implements MetadataCommand {}
+
+    /**
+     * Records that a broker has found logs of topics that the metadata lacks, so that the outcomes of their open transactions are kept
+     * until they are adopted. Each topic gets a {@link Deletion} that {@link Deletion#awaitsAdoption awaits adoption}.
+     */
+    record RecordUnknownTopics(List<UnknownTopic> topics, long timeMs) implements MetadataCommand {}
+
+    /** @param name the name that the topic had */
+    record UnknownTopic(Uuid id, String name) {}
 
     /**
      * Records the end of a transaction that was open when one of its topics was deleted.

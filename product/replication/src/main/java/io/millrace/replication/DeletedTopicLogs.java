@@ -71,7 +71,7 @@ record DeletedTopicLogs(int brokerId, LogStore logs) {
     private Collection<TopicIdPartition> found(ClusterImage image) {
         Map<TopicIdPartition, TopicIdPartition> newest = new LinkedHashMap<>();
         List<TopicIdPartition> stored = logs.stored().stream()
-                .filter(log -> !UnknownTopicName.matches(log.topic()))
+                .filter(log -> !UnknownTopicName.matches(log.topic()) && !UnknownLogs.isUnknown(log, image))
                 .filter(log -> image.deleted().currentIds().containsKey(log.topicId())
                         || image.deleted().deletions().containsKey(log.topicId()))
                 .sorted(Comparator.comparingInt(log -> age(log, image)))

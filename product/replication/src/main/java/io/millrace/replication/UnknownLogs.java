@@ -2,7 +2,11 @@ package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopics;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
+import io.millrace.metadata.MetadataCommand.RecordUnknownTopics;
+import io.millrace.metadata.MetadataCommand.UnknownTopic;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.KeptTopicName;
 import io.millrace.protocol.UnknownTopicName;
@@ -15,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Gatherers;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
@@ -26,6 +31,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class UnknownLogs {
     private static final Logger LOG = LoggerFactory.getLogger(UnknownLogs.class);
+    private static final int TOPICS_PER_COMMAND = 1_000;
 
     private final LogStore logs;
     private final DeletedTopicLogs names;
@@ -51,6 +57,25 @@ public final class UnknownLogs {
     /** A log gets a {@link KeptTopicName} only by a committed deletion. */
     private static boolean isDeleted(TopicIdPartition log, ClusterImage image) {
         return image.deleted().discarded().contains(log.topicId()) || KeptTopicName.matches(log.topic());
+    }
+
+    /**
+     * Returns the commands that keep the outcomes of transactions for the logs that {@link #setAside} is going to find. The topic of the
+     * schema registry has no transactions, and its fixed id has to stay free.
+     */
+    public List<RecordUnknownTopics> announcements(ClusterImage image, long nowMs) {
+        if (image.featureLevel() < FeatureLevel.IDENTITIES) {
+            return List.of();
+        }
+        return logs.stored().stream()
+                .filter(log -> !UnknownTopicName.matches(log.topic())
+                        && !InternalTopics.isSchemas(log.topicId())
+                        && isUnknown(log, image))
+                .map(log -> new UnknownTopic(log.topicId(), log.topic()))
+                .distinct()
+                .gather(Gatherers.windowFixed(TOPICS_PER_COMMAND))
+                .map(topics -> new RecordUnknownTopics(topics, nowMs))
+                .toList();
     }
 
     /** Frees the names of unknown logs. To be called at startup with the current image, before any log is opened. */

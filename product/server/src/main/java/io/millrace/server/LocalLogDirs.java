@@ -131,6 +131,9 @@ final class LocalLogDirs implements LogDirStatus {
         if (!isMember && RejoinedFile.exists(config.metadataDirectory())) {
             repeatLostUndeletions();
         }
+        for (var announcement : replicas.unknownLogs().announcements(metadata.image(), metadata.clock().millis())) {
+            StartupWait.applyUntilConfirmed(metadata, announcement);
+        }
         replicas.unknownLogs().setAside(metadata.image());
         setAsideStrays();
         recordDirectories(isMember);

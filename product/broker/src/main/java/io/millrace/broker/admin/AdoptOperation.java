@@ -22,6 +22,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.acl.AclOperation;
@@ -95,7 +96,7 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
 
     /**
      * Adopts the internal topics of a single broker. To be called before it serves clients, because their first requests would create
-     * empty ones of the same names.
+     * empty ones of the same names. In alphabetical order, the offsets topic exists before a transaction can send it a marker.
      */
     public static void adoptInternalTopics(OperationClient broker, ClusterImage image, Replicas replicas) {
         if (replicas.unknownLogs().count() == 0 || image.brokers().size() > 1) {
@@ -106,7 +107,7 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
                         .filter(row -> InternalTopics.isReserved(row.topic())
                                 && image.topic(row.topic()).isEmpty())
                         .collect(Collectors.groupingBy(
-                                UnknownLogRow::topic, Collectors.mapping(UnknownLogRow::topicId, Collectors.toSet())));
+                                UnknownLogRow::topic, TreeMap::new, Collectors.mapping(UnknownLogRow::topicId, Collectors.toSet())));
         idsByName.values().removeIf(ids -> ids.size() > 1);
         idsByName.forEach((topic, ids) -> {
             try {

@@ -8,6 +8,7 @@ import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.config.SchemasTopicRules;
+import io.millrace.protocol.RecordImport;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,9 @@ record AdoptionPlan(ClusterImage image, TopicDefaults defaults) {
     private static final Comparator<UnknownLogRow> BEST_FIRST = Comparator.comparingInt(UnknownLogRow::leaderEpoch)
             .thenComparingLong(UnknownLogRow::endOffset)
             .reversed();
+
+    /** Producers of other logs, and those that have not written yet, can have ids above the last one in these logs. */
+    private static final long SKIPPED_PRODUCER_IDS = 1L << 32;
 
     /**
      * @param logs all copies with one topic id; at least one
@@ -61,7 +65,12 @@ record AdoptionPlan(ClusterImage image, TopicDefaults defaults) {
                 new CreateTopic(name, id, assignment, configs(name, id)),
                 firstNew,
                 Math.addExact(lastEpoch, AdoptTopic.MIN_LEADER_EPOCH),
-                logs.stream().mapToLong(UnknownLogRow::lastProducerId).reduce(-1, Math::max) + 1);
+                nextProducerId(logs));
+    }
+
+    private static long nextProducerId(List<UnknownLogRow> logs) {
+        long lastId = logs.stream().mapToLong(UnknownLogRow::lastProducerId).reduce(-1, Math::max);
+        return lastId < 0 ? 0 : lastId + Math.min(SKIPPED_PRODUCER_IDS, (RecordImport.FIRST_PRODUCER_ID - lastId) / 2) + 1;
     }
 
     private void requireValid(String name, int firstNew, int needed, int count) {

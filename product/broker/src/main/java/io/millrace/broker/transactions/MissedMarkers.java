@@ -7,8 +7,10 @@ import io.millrace.metadata.Deletion.TransactionOutcome;
 import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.Uuid;
 
-/** Finds the deleted topics that a transaction may have written to. They need its marker if they are restored. */
+/** Finds the deleted and unknown topics that a transaction may have written to. They need its marker if they are restored or adopted. */
 final class MissedMarkers {
     /** Covers the time until all leaders know of a deletion, and the difference between the clocks of brokers. */
     private static final long MARGIN_MS = 10_000;
@@ -28,9 +30,10 @@ final class MissedMarkers {
                 markers.coordinatorEpoch(),
                 markers.transactionVersion());
         List<RecordTransactionOutcome> commands = new ArrayList<>();
-        for (String name : markers.partitions().keySet()) {
+        for (Map.Entry<String, List<Integer>> topic : markers.partitions().entrySet()) {
+            String name = topic.getKey();
             deleted.idsOnceNamed(name).stream()
-                    .filter(id -> !name.equals(image.topicNames().get(id))) // else the marker itself arrives
+                    .filter(id -> !getsMarkers(image, id, name, topic.getValue()))
                     .flatMap(id -> deleted.deletionsOf(id).stream())
                     .filter(deletion -> deletion.name().equals(name)
                             && markers.startMs() <= deletion.timeMs() + MARGIN_MS
@@ -39,5 +42,12 @@ final class MissedMarkers {
                             commands.add(new RecordTransactionOutcome(deletion.topicId(), deletion.timeMs(), outcome)));
         }
         return commands;
+    }
+
+    private static boolean getsMarkers(ClusterImage image, Uuid id, String name, List<Integer> partitions) {
+        return image.topic(id)
+                .filter(topic -> topic.name().equals(name)
+                        && partitions.stream().allMatch(index -> index < topic.partitions().size()))
+                .isPresent();
     }
 }

@@ -46,7 +46,8 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
     /** Reached after a few seconds. */
     private static final int ATTEMPTS_BEFORE_WARNING = 10;
 
-    private static final int DELETED = -2;
+    /** In place of the leader of a deleted or unknown partition. {@link MissedMarkers} keeps the outcome for one that can return. */
+    private static final int ABSENT = -2;
 
     private final Supplier<ClusterImage> image;
     private final Function<MetadataCommand, CompletableFuture<?>> submit;
@@ -145,9 +146,9 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
             return;
         }
         Map<Integer, SortedMap<String, List<Integer>>> byLeader = byLeader(currentImage, part.partitions);
-        SortedMap<String, List<Integer>> deleted = byLeader.remove(DELETED);
-        if (deleted != null) {
-            written(part.transaction, deleted);
+        SortedMap<String, List<Integer>> absent = byLeader.remove(ABSENT);
+        if (absent != null) {
+            written(part.transaction, absent);
         }
         byLeader.forEach((leader, partitions) -> {
             MarkerPart leaderPart = new MarkerPart(part.transaction, partitions, part.attempts);
@@ -186,7 +187,7 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
 
     private static int leader(@Nullable TopicImage topic, int index) {
         if (topic == null || index >= topic.partitions().size()) {
-            return DELETED;
+            return ABSENT;
         }
         return topic.partitions().get(index).leader();
     }

@@ -86,6 +86,7 @@ import io.millrace.metadata.MetadataCommand.RecordOrigin;
 import io.millrace.metadata.MetadataCommand.RecordOutages;
 import io.millrace.metadata.MetadataCommand.RecordRemoteSweeps;
 import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
+import io.millrace.metadata.MetadataCommand.RecordUnknownTopics;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReportDamage;
 import io.millrace.metadata.MetadataCommand.RequestMoves;
@@ -94,6 +95,7 @@ import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
+import io.millrace.metadata.MetadataCommand.SkipProducerIds;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import java.nio.ByteBuffer;
 import java.util.List;
@@ -129,6 +131,9 @@ public final class CommandCodec {
             case ChangeConfigs change -> header(out, CHANGE_CONFIGS).list(change.changes(), each -> write(out, each));
             case AllocateProducerIds allocate ->
                 header(out, ALLOCATE_PRODUCER_IDS).int32(allocate.brokerId()).int32(allocate.count());
+            case SkipProducerIds skip -> header(out, CommandFormatV1.SKIP_PRODUCER_IDS).int64(skip.random());
+            case RecordUnknownTopics unknown ->
+                DeletedTopicFields.write(header(out, CommandFormatV1.RECORD_UNKNOWN_TOPICS), unknown);
             case SetScramCredential set -> UserFields.write(header(out, SET_SCRAM_CREDENTIAL), set);
             case DeleteScramCredential delete -> UserFields.write(header(out, DELETE_SCRAM_CREDENTIAL), delete);
             case CreateAcls create -> AccessFields.writeAcls(header(out, CREATE_ACLS), create.acls());
@@ -199,6 +204,8 @@ public final class CommandCodec {
             case CREATE_PARTITIONS -> createPartitions(in, version == CommandFormatV2.VERSION);
             case CHANGE_CONFIGS -> new ChangeConfigs(in.list(MIN_CONFIG_CHANGE_BYTES, () -> configChange(in)));
             case ALLOCATE_PRODUCER_IDS -> allocateProducerIds(in);
+            case CommandFormatV1.SKIP_PRODUCER_IDS -> new SkipProducerIds(in.int64());
+            case CommandFormatV1.RECORD_UNKNOWN_TOPICS -> DeletedTopicFields.recordUnknown(in);
             case UNREGISTER_BROKER -> new UnregisterBroker(in.int32());
             case CHANGE_BROKER_STATE -> ClusterCommandFields.changeBrokerState(in);
             case MARK_DIRECTORIES_OFFLINE -> ClusterCommandFields.markDirectoriesOffline(in);

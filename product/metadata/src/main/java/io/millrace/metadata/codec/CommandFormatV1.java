@@ -57,6 +57,8 @@ import io.millrace.metadata.FeatureLevelRange;
  * AdvanceMoves           = requestId int64, until int32
  * EndMoves               = requestId int64, cancelled int8
  * AdoptTopic             = the fields of CreateTopic, firstNew int32, leaderEpoch int32, nextProducerId int64
+ * SkipProducerIds        = random int64
+ * RecordUnknownTopics    = [id uuid, name string], timeMs int64
  *
  * broker                 = id int32, incarnation uuid, epoch int64, [endpoint], rack string, fenced int8
  * change                 = topicId uuid, partition int32, leaderEpoch int32, partitionEpoch int32,
@@ -115,6 +117,8 @@ final class CommandFormatV1 {
     static final int ADVANCE_MOVES = 43;
     static final int END_MOVES = 44;
     static final int ADOPT_TOPIC = 65;
+    static final int SKIP_PRODUCER_IDS = 70;
+    static final int RECORD_UNKNOWN_TOPICS = 71;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */
     static final FeatureLevelRange FEATURE_LEVELS = new FeatureLevelRange(0, 1);

@@ -9,7 +9,9 @@ import io.millrace.metadata.Deletion.TransactionOutcome;
 import io.millrace.metadata.MetadataCommand.FreeDeletedReplicas;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
+import io.millrace.metadata.MetadataCommand.RecordUnknownTopics;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
+import io.millrace.metadata.MetadataCommand.UnknownTopic;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -97,6 +99,17 @@ final class DeletedTopicFields {
 
     static FreeDeletedReplicas free(MetadataReader in) {
         return new FreeDeletedReplicas(in.int32(), in.uuid(), in.ints());
+    }
+
+    static void write(MetadataWriter out, RecordUnknownTopics command) {
+        out.list(command.topics(), topic -> out.uuid(topic.id()).string(topic.name()))
+                .int64(command.timeMs());
+    }
+
+    static RecordUnknownTopics recordUnknown(MetadataReader in) {
+        return new RecordUnknownTopics(
+                in.list(CommandFormatV1.UUID_BYTES + Integer.BYTES, () -> new UnknownTopic(in.uuid(), in.string())),
+                in.int64());
     }
 
     static void write(MetadataWriter out, RecordTransactionOutcome command) {

@@ -10,11 +10,13 @@ import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
+import io.millrace.metadata.MetadataCommand.SkipProducerIds;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.move.MoveImage;
+import io.millrace.protocol.RecordImport;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -22,6 +24,15 @@ import org.apache.kafka.common.protocol.Errors;
 final class ClusterCommands {
     /** Maximum number of producer ids that a broker can allocate at once. */
     static final int MAX_PRODUCER_ID_BLOCK = 1 << 20;
+
+    /** Clusters that count from 0, and the source of a restore, stay within this distance. */
+    private static final long FIRST_SKIP_MIN = 1L << 32;
+
+    /** The first skip takes at most this fraction of the remaining ids, so that a restored cluster can be restored again. */
+    private static final int FIRST_SKIP_DIVISOR = 16;
+
+    /** Leaves room for millions of restarts. */
+    private static final long LATER_SKIP_MAX = 1L << 24;
 
     private ClusterCommands() {}
 
@@ -103,5 +114,20 @@ final class ClusterCommands {
         return ImageBuilder.of(image)
                 .nextProducerId(first + command.count())
                 .done(new CommandResult.ProducerIds(first, command.count()));
+    }
+
+    /** The first skip sets this cluster apart from all others. Later ones set it apart from copies of its own directories. */
+    static Applied skipProducerIds(ClusterImage image, SkipProducerIds command) {
+        FeatureLevel.require(image, FeatureLevel.IDENTITIES);
+        long next = image.nextProducerId();
+        long range = (RecordImport.FIRST_PRODUCER_ID - next) / FIRST_SKIP_DIVISOR;
+        if (range < FIRST_SKIP_MIN) {
+            return new Applied(image, new CommandResult.Done());
+        }
+        boolean isFirst = next - image.remote().restorePoints().inheritedProducerIds() < FIRST_SKIP_MIN;
+        long distance = isFirst
+                ? FIRST_SKIP_MIN + Math.floorMod(command.random(), range)
+                : Math.floorMod(command.random(), LATER_SKIP_MAX);
+        return ImageBuilder.of(image).nextProducerId(next + distance).done();
     }
 }

@@ -40,6 +40,8 @@ public final class CommandProcessor {
                 case MetadataCommand.ChangeConfigs change -> ConfigCommands.change(image, change);
                 case MetadataCommand.AllocateProducerIds allocate ->
                     ClusterCommands.allocateProducerIds(image, allocate);
+                case MetadataCommand.SkipProducerIds skip -> ClusterCommands.skipProducerIds(image, skip);
+                case MetadataCommand.RecordUnknownTopics unknown -> UnknownTopicCommands.record(image, unknown);
                 case MetadataCommand.SetScramCredential set -> UserCommands.setCredential(image, set);
                 case MetadataCommand.DeleteScramCredential delete -> UserCommands.deleteCredential(image, delete);
                 case MetadataCommand.CreateAcls create -> AccessCommands.createAcls(image, create);

@@ -141,7 +141,7 @@ final class DeletedTopicCommands {
         if (deletions.stream().anyMatch(deletion -> deletion.transactions().size() > MAX_TRANSACTIONS)) {
             // Without the outcome, aborted records could become visible. So the topic cannot be restored any more.
             return next.deleted(
-                            image.topic(id).isPresent()
+                            image.deleted().topic(id).isEmpty()
                                     ? image.deleted()
                                     : image.deleted().without(id))
                     .doneIfChanged(new CommandResult.Done());

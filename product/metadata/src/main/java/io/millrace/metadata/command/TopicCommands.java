@@ -63,7 +63,9 @@ final class TopicCommands {
         }
         if (partitions.isEmpty()) {
             requireFreeName(image, topic.name());
-            requireUnusedId(image, topic.id());
+            if (!UnknownTopicCommands.awaitsAdoption(image, topic.id())) {
+                requireUnusedId(image, topic.id());
+            }
             next.configs(
                     new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), HashTreePMap.from(adopted.configs()));
         }
@@ -79,6 +81,7 @@ final class TopicCommands {
                     replicas, List.of(leader), leader, command.leaderEpoch(), command.leaderEpoch()));
         }
         return next.topic(new TopicImage(topic.name(), topic.id(), partitions))
+                .deleted(UnknownTopicCommands.adopted(image, command))
                 .nextProducerId(Math.max(image.nextProducerId(), command.nextProducerId()))
                 .done();
     }

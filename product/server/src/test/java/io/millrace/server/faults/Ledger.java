@@ -11,6 +11,7 @@ import io.millrace.broker.activity.VerifyOperation;
 import io.millrace.broker.activity.VerifyRow;
 import io.millrace.broker.admin.AdoptOperation;
 import io.millrace.broker.admin.DiscardOperation;
+import io.millrace.broker.admin.GiveUpOperation;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.server.BrokerServer;
 import java.time.Duration;
@@ -111,10 +112,16 @@ final class Ledger implements AutoCloseable {
                 .get();
     }
 
-    private void abortTransaction() throws Exception {
+    KafkaProducer<String, String> transactionalProducer(String id) {
         Map<String, Object> transactional = new HashMap<>(config);
-        transactional.put("transactional.id", "aborts");
-        var producer = new KafkaProducer<>(transactional, new StringSerializer(), new StringSerializer());
+        transactional.put("transactional.id", id);
+        transactional.put("transaction.timeout.ms", 600_000);
+        transactional.put("reconnect.backoff.max.ms", 100);
+        return new KafkaProducer<>(transactional, new StringSerializer(), new StringSerializer());
+    }
+
+    private void abortTransaction() throws Exception {
+        var producer = transactionalProducer("aborts");
         try {
             producer.initTransactions();
             producer.beginTransaction();
@@ -197,6 +204,15 @@ final class Ledger implements AutoCloseable {
 
     List<UnknownLogRow> unknownLogs() throws Exception {
         return report(ActivityQuery.Subject.UNKNOWN, "", UnknownLogRow.class);
+    }
+
+    void giveUpAllDamage() throws Exception {
+        for (DamageRow row : damage()) {
+            operations.call(
+                    GiveUpOperation.TYPE,
+                    new GiveUpOperation.Request(
+                            row.broker(), row.topic(), row.partition(), row.firstOffset(), row.lastOffset(), false));
+        }
     }
 
     void adoptAll() throws Exception {

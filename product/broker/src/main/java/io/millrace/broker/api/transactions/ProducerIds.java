@@ -1,7 +1,11 @@
 package io.millrace.broker.api.transactions;
 
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
+import io.millrace.metadata.MetadataCommand.SkipProducerIds;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataLog.Applied;
 import java.util.ArrayDeque;
@@ -11,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Assigns producer ids, each once in the lifetime of the cluster. It reserves them in blocks in the metadata log; the
- * rest of a block is lost when the broker stops. Thread-safe.
+ * rest of a block is lost when the broker stops. Before its first block it skips a random number of ids, because a
+ * producer that shares its id with one of another cluster would have its batches dropped as duplicates. Thread-safe.
  */
 public final class ProducerIds {
     /** Ids per block, as in Kafka. */
@@ -23,6 +28,7 @@ public final class ProducerIds {
     private long next;
     private long end;
     private boolean reserving;
+    private volatile boolean hasSkipped;
 
     public ProducerIds(int brokerId, MetadataLog metadata) {
         this.brokerId = brokerId;
@@ -48,7 +54,25 @@ public final class ProducerIds {
     }
 
     private void reserve() {
-        var _ = metadata.submit(new AllocateProducerIds(brokerId, BLOCK_SIZE)).whenComplete(this::onReserved);
+        var _ = skipOnce()
+                .thenCompose(_ -> metadata.submit(new AllocateProducerIds(brokerId, BLOCK_SIZE)))
+                .whenComplete(this::onReserved);
+    }
+
+    /** The incarnation is random, and new with each start. The allocation refuses a broker without a registration. */
+    private CompletableFuture<Void> skipOnce() {
+        ClusterImage image = metadata.image();
+        BrokerRegistration broker = image.brokers().get(brokerId);
+        if (hasSkipped || broker == null || image.featureLevel() < FeatureLevel.IDENTITIES) {
+            return CompletableFuture.allOf();
+        }
+        return metadata.submit(new SkipProducerIds(broker.incarnation().getLeastSignificantBits()))
+                .thenAccept(applied -> {
+                    if (applied.result() instanceof CommandResult.Refused refused) {
+                        throw refused.error().exception(refused.message());
+                    }
+                    hasSkipped = true;
+                });
     }
 
     private void onReserved(@Nullable Applied applied, @Nullable Throwable failure) {

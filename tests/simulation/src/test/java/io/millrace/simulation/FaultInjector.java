@@ -40,14 +40,15 @@ final class FaultInjector {
     private final Timeline timeline;
     private final Random random;
     private final boolean isDurableOnDisk;
+    private final int replicas;
     private final List<Runnable> faults;
     private boolean ended;
 
-    /** @param isDurableOnDisk whether acknowledged records survive a power failure of all hosts */
-    FaultInjector(Cluster cluster, RecordChecker checker, boolean isDurableOnDisk) {
+    FaultInjector(Cluster cluster, RecordChecker checker, SimulationPlan plan) {
         this.checker = checker;
         this.cluster = cluster;
-        this.isDurableOnDisk = isDurableOnDisk;
+        isDurableOnDisk = plan.isDurableOnDisk();
+        replicas = plan.replicas(WorkloadTopics.PLAIN);
         timeline = cluster.timeline();
         random = timeline.random();
         faults = List.of(
@@ -264,7 +265,7 @@ final class FaultInjector {
         TopicImage topic = cluster.quorum().latest().topics().get(WorkloadTopics.PLAIN);
         if (topic != null) {
             int partition = random.nextInt(topic.partitions().size());
-            ReplicaTarget target = new ReplicaTarget(WorkloadTopics.PLAIN, partition, brokers.subList(0, 3));
+            ReplicaTarget target = new ReplicaTarget(WorkloadTopics.PLAIN, partition, brokers.subList(0, replicas));
             cluster.quorum().append(new AlterReassignments(List.of(target), true));
         }
     }
@@ -275,7 +276,8 @@ final class FaultInjector {
      */
     private void loseBrokerForGood() {
         SimulatedHost host = randomHost();
-        if (cluster.hosts().size() > SimulationPlan.REPLICATION_FACTOR
+        if (replicas > 1
+                && cluster.hosts().size() > SimulationPlan.REPLICATION_FACTOR
                 && cluster.hosts().stream().noneMatch(SimulatedHost::isLostForGood)
                 && othersHaveAllRecords(host)
                 && !isTargetOfUser(host.id())) {

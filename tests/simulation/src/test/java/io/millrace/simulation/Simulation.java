@@ -180,7 +180,7 @@ final class Simulation {
     }
 
     private void injectRandomFaults() {
-        FaultInjector faults = new FaultInjector(cluster, records, plan.isDurableOnDisk());
+        FaultInjector faults = new FaultInjector(cluster, records, plan);
         DamageInjector damage = new DamageInjector(cluster, replicas);
         FileFaultInjector files = new FileFaultInjector(cluster, replicas);
         tiered.ifPresent(TieredWorkload::changeStoreFaults);
@@ -334,7 +334,7 @@ final class Simulation {
 
     private void createTopic(String name, int partitions, Map<String, String> configs) {
         List<List<Integer>> assignment = IntStream.range(0, partitions)
-                .mapToObj(index -> IntStream.range(0, SimulationPlan.REPLICATION_FACTOR)
+                .mapToObj(index -> IntStream.range(0, plan.replicas(name))
                         .mapToObj(replica -> (index + replica) % plan.brokers())
                         .toList())
                 .toList();
@@ -343,7 +343,7 @@ final class Simulation {
         // Transaction markers have the time of the real clock.
         all.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
         all.put(TopicConfigs.DURABILITY, plan.isDurableOnDisk() ? "disk" : "memory");
-        all.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(SimulationPlan.MIN_IN_SYNC_REPLICAS));
+        all.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(Math.min(plan.replicas(name), SimulationPlan.MIN_IN_SYNC_REPLICAS)));
         all.put(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, Boolean.toString(allowsUncleanElection));
         cluster.quorum().append(new CreateTopic(name, WorkloadTopics.topicId(name), assignment, all));
     }
@@ -419,10 +419,10 @@ final class Simulation {
         return consumer.offset() == records.committed(consumer.partition()).size();
     }
 
-    private static boolean isInSync(TopicImage topic, PartitionImage partition) {
+    private boolean isInSync(TopicImage topic, PartitionImage partition) {
         return partition.hasLeader()
                 && !partition.isReassigning()
-                && (partition.replicas().size() == SimulationPlan.REPLICATION_FACTOR
+                && (partition.replicas().size() == plan.replicas(topic.name())
                         || topic.name().equals(WorkloadTopics.UNCLEAN))
                 && partition.inSync().containsAll(partition.replicas());
     }

@@ -1,6 +1,7 @@
 package io.millrace.simulation;
 
 import io.millrace.simulation.cluster.PlantedBug;
+import io.millrace.simulation.cluster.WorkloadTopics;
 import io.millrace.simulation.files.FileCase;
 import io.millrace.simulation.files.FileKind;
 import io.millrace.simulation.runtime.Timeline;
@@ -29,6 +30,7 @@ record SimulationPlan(
     static final int MIN_IN_SYNC_REPLICAS = 2;
     static final long FIRST_SHARE_GROUP_SEED = 1_000_000;
     static final long FIRST_REDRIVE_SEED = 2_000_000;
+    static final long FIRST_SINGLE_REPLICA_SEED = -2_000_000;
 
     /** The parts that only some runs have. */
     enum Extra {
@@ -40,13 +42,15 @@ record SimulationPlan(
         /** The share group has a back-off, a delay or key order. */
         WAITING_RECORDS,
         /** The share group gets its dead letters back. */
-        REDRIVES
+        REDRIVES,
+        /** The topic without transactions has one replica, so only the recovery of its logs knows its producers. */
+        SINGLE_REPLICA
     }
 
     static SimulationPlan random(Random random, Set<Extra> extras) {
         int brokers = 3 + random.nextInt(3);
         // At durability=memory, a power failure beside a faulty file would hit two copies of a record.
-        boolean isDurableOnDisk = random.nextInt(4) > 0 || extras.contains(Extra.FILE_FAULTS);
+        boolean isDurableOnDisk = random.nextInt(4) > 0 || extras.contains(Extra.FILE_FAULTS) || extras.contains(Extra.SINGLE_REPLICA);
         int jobs = random.nextInt(3);
         if (random.nextInt(8) == 0) {
             // High load: followers always fetch more than they have flushed.
@@ -63,6 +67,9 @@ record SimulationPlan(
         if (bug != PlantedBug.NONE) {
             return bug.needsShareGroup() ? Set.of(Extra.SHARE_GROUP) : Set.of();
         }
+        if (seed < 0) {
+            return Set.of(Extra.SINGLE_REPLICA);
+        }
         Set<Extra> extras = EnumSet.allOf(Extra.class);
         extras.removeIf(extra -> switch (extra) {
             case TIERED_STORAGE -> seed % 5 != 4;
@@ -72,6 +79,7 @@ record SimulationPlan(
             case SHARE_GROUP -> seed < FIRST_SHARE_GROUP_SEED;
             case WAITING_RECORDS -> seed < FIRST_SHARE_GROUP_SEED || seed % 3 == 0;
             case REDRIVES -> seed < FIRST_REDRIVE_SEED;
+            case SINGLE_REPLICA -> true;
         });
         return extras;
     }
@@ -84,6 +92,10 @@ record SimulationPlan(
         boolean isDurableOnDisk = random.nextInt(4) > 0 || fileCase.kind() == FileKind.JOURNAL;
         return new SimulationPlan(
                 REPLICATION_FACTOR, 2, 1, isDurableOnDisk, 2 * Timeline.SECONDS, 150 * Timeline.MILLIS, extras);
+    }
+
+    int replicas(String topic) {
+        return has(Extra.SINGLE_REPLICA) && topic.equals(WorkloadTopics.PLAIN) ? 1 : REPLICATION_FACTOR;
     }
 
     int segmentBytes() {

@@ -41,6 +41,13 @@ class SimulationTest {
         assertInvariants(SimulationPlan.FIRST_REDRIVE_SEED + offset, SEEDS / 50);
     }
 
+    @Test
+    @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("system")
+    void topicsWithOneReplicaKeepTheirInvariants() {
+        assertInvariants(SimulationPlan.FIRST_SINGLE_REPLICA_SEED + FIRST % SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
+    }
+
     private static void assertInvariants(long first, int count) {
         List<Outcome> outcomes = LongStream.range(first, first + count)
                 .parallel()

@@ -105,6 +105,13 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has {{ $value }} logs that the cluster metadata does not know"
           description: "Clients cannot read their records. `millrace topic unknown` lists them: adopt or discard them."
+      - alert: MillraceClockWrong
+        expr: millrace_clock_error_seconds > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} is off by {{ $value | humanizeDuration }}"
+          description: "Correct it. A single broker deletes records by a clock that has jumped, after a wait that `millrace doctor` names."
       - alert: MillraceObjectsLost
         expr: millrace_remote_losses > 0
         for: 5m

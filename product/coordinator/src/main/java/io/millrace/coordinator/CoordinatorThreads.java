@@ -1,7 +1,7 @@
 package io.millrace.coordinator;
 
 import io.millrace.system.BlockingPool;
-import java.time.InstantSource;
+import io.millrace.system.BrokerClock;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledFuture;
@@ -25,15 +25,15 @@ public final class CoordinatorThreads implements AutoCloseable {
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().daemon().name("coordinator-timer").factory());
 
-    private final InstantSource clock;
+    private final BrokerClock clock;
 
     /** With the clock of the machine. */
     public CoordinatorThreads(int workers) {
-        this(workers, InstantSource.system());
+        this(workers, BrokerClock.SYSTEM);
     }
 
     /** @param workers the most threads that execute commands */
-    public CoordinatorThreads(int workers, InstantSource clock) {
+    public CoordinatorThreads(int workers, BrokerClock clock) {
         this.clock = clock;
         this.workers = new ThreadPoolExecutor(
                 workers,
@@ -54,7 +54,7 @@ public final class CoordinatorThreads implements AutoCloseable {
     }
 
     private Timestamps now() {
-        return new Timestamps(clock.millis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        return new Timestamps(clock.millis(), TimeUnit.NANOSECONDS.toMillis(System.nanoTime()), clock.expiryMs());
     }
 
     WakeTimer.Wake schedule(long delayMs, Runnable task) {

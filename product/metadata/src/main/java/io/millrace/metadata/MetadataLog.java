@@ -1,6 +1,8 @@
 package io.millrace.metadata;
 
-import java.time.InstantSource;
+import io.millrace.metadata.clock.ClockStatus;
+import io.millrace.metadata.clock.ClusterClock;
+import io.millrace.system.BrokerClock;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -15,8 +17,13 @@ public interface MetadataLog extends AutoCloseable {
      * The time of day for all that expires, and for the stamps that it expires by. In a cluster it is one that a majority of the voters
      * agrees with.
      */
-    default InstantSource clock() {
-        return InstantSource.system();
+    default BrokerClock clock() {
+        return BrokerClock.SYSTEM;
+    }
+
+    /** What is known against the clock of this machine. */
+    default ClockStatus clockStatus() {
+        return clock() instanceof ClusterClock watched ? watched.status() : ClockStatus.RIGHT;
     }
 
     /**

@@ -128,6 +128,7 @@ final class BrokerStartup {
         LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
         Network network = openNetwork();
         Metadata metadata = openMetadata(network);
+        opened.add(ClockWatch.start(metadata.node().metadata(), metadata.config(), config.metadataDirectory()));
         remote = RemoteStorageSetup.open(config, metadata, opened);
         Storage storage = openStorage(metadata);
         CompletableFuture<String> failure = watch(metadata, storage);

@@ -16,6 +16,7 @@ import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.tiering.BrokerTiering;
 import io.millrace.broker.tiering.TieringSources;
 import io.millrace.broker.topics.DeletedTopicRetention;
+import io.millrace.metadata.clock.ClockStatus;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.ListenerKeys;
 import io.millrace.metadata.config.keys.BrokerTlsKeys;
@@ -107,6 +108,7 @@ final class MonitoringSetup {
 
     private BrokerRow state() {
         ProgramVersion program = ProgramVersion.current();
+        ClockStatus clock = broker.metadata().clockStatus();
         return new BrokerRow(
                 broker.brokerId(),
                 System.currentTimeMillis(),
@@ -123,7 +125,9 @@ final class MonitoringSetup {
                         .map(ListenerConfig::name)
                         .collect(Collectors.joining(",")),
                 program.version(),
-                program.commit());
+                program.commit(),
+                clock.errorMs(),
+                clock.waitMs());
     }
 
     private boolean isSecure(ListenerConfig listener) {

@@ -211,6 +211,7 @@ final class BrokerKeyEffects {
                 "false",
                 config -> new EffectiveConfig(0, config.properties()).autoCreatesTopics(ClusterImage.EMPTY),
                 false);
+        addValue("clock.jump.wait.ms", "5", ClockWatch::waitMs, 5L);
         addValue("deleted.topic.retention.ms", "5", DeletedTopicRetention::configuredMs, 5L);
         add("delete.topic.enable", "false", handlers.andThen(HandlerSettings::deleteTopics), false);
         Function<BrokerConfig, TopicDefaults> topics = handlers.andThen(HandlerSettings::topicDefaults);

@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import io.millrace.system.BrokerClock;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -106,4 +107,9 @@ public interface LogStore extends AutoCloseable {
 
     /** Size and end offset of a log. The offset is -1 if the log is not open. */
     record LogSize(long bytes, long endOffset) {}
+
+    /** The clock of append times and retention. */
+    default BrokerClock clock() {
+        return BrokerClock.SYSTEM;
+    }
 }

@@ -3,8 +3,8 @@ package io.millrace.storage;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
 import io.millrace.storage.producer.ProducerBudget;
+import io.millrace.system.BrokerClock;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -30,7 +30,7 @@ import org.apache.kafka.common.TopicIdPartition;
  */
 public record LogStoreConfig(
         List<Path> directories,
-        InstantSource clock,
+        BrokerClock clock,
         Function<TopicIdPartition, Optional<LogConfig>> configs,
         long retentionCheckIntervalMs,
         long checkpointIntervalMs,
@@ -56,7 +56,7 @@ public record LogStoreConfig(
     public static LogStoreConfig of(Path... directories) {
         return new LogStoreConfig(
                 List.of(directories),
-                InstantSource.system(),
+                BrokerClock.SYSTEM,
                 log -> Optional.empty(),
                 300_000,
                 5_000,
@@ -74,7 +74,7 @@ public record LogStoreConfig(
         return with(clock, ofLogs, cleaner, producers);
     }
 
-    public LogStoreConfig withClock(InstantSource source) {
+    public LogStoreConfig withClock(BrokerClock source) {
         return with(source, configs, cleaner, producers);
     }
 
@@ -87,7 +87,7 @@ public record LogStoreConfig(
     }
 
     private LogStoreConfig with(
-            InstantSource source,
+            BrokerClock source,
             Function<TopicIdPartition, Optional<LogConfig>> ofLogs,
             CleanerConfig cleaning,
             ProducerBudget budget) {

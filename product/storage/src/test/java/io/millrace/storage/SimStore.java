@@ -5,10 +5,10 @@ import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
 import io.millrace.storage.store.DiskLogStore;
+import io.millrace.system.BrokerClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -31,10 +31,10 @@ public final class SimStore {
 
     /** @param seed determines the order of the workers and what a crash loses */
     public SimStore(long seed, String... directories) throws IOException {
-        this(seed, InstantSource.system(), directories);
+        this(seed, BrokerClock.SYSTEM, directories);
     }
 
-    public SimStore(long seed, InstantSource clock, String... directories) throws IOException {
+    public SimStore(long seed, BrokerClock clock, String... directories) throws IOException {
         random = new Random(seed);
         disk = new SimDisk(() -> 0, random);
         LogStoreConfig defaults =

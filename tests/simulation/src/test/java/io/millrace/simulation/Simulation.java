@@ -340,7 +340,6 @@ final class Simulation {
                 .toList();
         boolean allowsUncleanElection = cluster.bug() == PlantedBug.ELECTS_OUT_OF_SYNC_REPLICAS;
         Map<String, String> all = new TreeMap<>(configs);
-        // Transaction markers have the time of the real clock.
         all.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
         all.put(TopicConfigs.DURABILITY, plan.isDurableOnDisk() ? "disk" : "memory");
         all.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(Math.min(plan.replicas(name), SimulationPlan.MIN_IN_SYNC_REPLICAS)));

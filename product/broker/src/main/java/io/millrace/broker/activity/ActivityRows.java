@@ -180,6 +180,7 @@ public final class ActivityRows {
      * @param openFilesMax the limit of the process
      * @param insecureListeners names of the listeners that lack TLS or authentication, separated by commas
      * @param version of its program; empty if unknown, like the commit
+     * @param clockErrorMs see {@link io.millrace.metadata.clock.ClockStatus}, also for {@code expiryWaitMs}
      */
     public record BrokerRow(
             int broker,
@@ -192,7 +193,9 @@ public final class ActivityRows {
             long openFilesMax,
             String insecureListeners,
             String version,
-            String commit) {}
+            String commit,
+            long clockErrorMs,
+            long expiryWaitMs) {}
 
     /**
      * The counters of a broker since its start.

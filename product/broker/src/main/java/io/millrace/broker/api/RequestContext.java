@@ -4,6 +4,7 @@ import io.millrace.security.acl.ClientAccess;
 import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
@@ -105,6 +106,11 @@ public interface RequestContext {
     /** Monotonic time in ns. Timers of {@link #eventLoop} use the same clock. */
     default long nanoTime() {
         return System.nanoTime();
+    }
+
+    /** The {@link #nanoTime} in ms. */
+    default long steadyMs() {
+        return TimeUnit.NANOSECONDS.toMillis(nanoTime());
     }
 
     /** The {@link #nanoTime} at which the handling of the request began. To be called by {@link ApiHandler#handle}. */

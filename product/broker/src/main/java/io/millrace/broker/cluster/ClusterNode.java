@@ -171,7 +171,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     /** The metadata log. The caller closes it after this node. */
-    public MetadataLog metadata() {
+    public UpgradableMetadataLog metadata() {
         return metadata;
     }
 

@@ -9,7 +9,7 @@ import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateBudget.Priority;
-import java.time.InstantSource;
+import io.millrace.system.BrokerClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.protocol.Errors;
@@ -100,7 +100,7 @@ final class BudgetedMetadataLog implements MetadataLog {
     }
 
     @Override
-    public InstantSource clock() {
+    public BrokerClock clock() {
         return log.clock();
     }
 

@@ -170,7 +170,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         }
         if (failuresInRow > 0) {
             long backoffMs = FIRST_RETRY_MS << Math.min(failuresInRow - 1, RETRY_DOUBLINGS_MAX);
-            return remainingMs(failedMs, Math.min(backoffMs, Math.max(interval, FIRST_RETRY_MS)));
+            return failedMs + Math.min(backoffMs, Math.max(interval, FIRST_RETRY_MS)) - metadata.clock().steadyMs();
         }
         return restored.get()
                 ? 0
@@ -218,7 +218,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         failures.incrementAndGet();
         searchedWith = Optional.empty();
         failuresInRow++;
-        failedMs = metadata.clock().millis();
+        failedMs = metadata.clock().steadyMs();
         lastError = Optional.of(String.valueOf(cause.getMessage()));
     }
 

@@ -75,7 +75,7 @@ public final class DeletedTopicSweeper implements MetadataLog.ImageListener, Aut
     }
 
     private void run() {
-        var _ = CompletableFuture.completedFuture(metadata.clock().millis())
+        var _ = CompletableFuture.completedFuture(metadata.clock().expiryMs())
                 .thenCompose(this::sweep)
                 .whenComplete((submitted, failure) -> {
                     if (failure != null) {

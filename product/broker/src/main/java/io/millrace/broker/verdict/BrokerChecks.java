@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /** Checks the activity reports of the brokers. */
 public record BrokerChecks(Diagnosis diagnosis, CheckedReports reports) {
@@ -77,14 +78,37 @@ public record BrokerChecks(Diagnosis diagnosis, CheckedReports reports) {
     static String clocks(Diagnosis diagnosis, List<BrokerRow> brokers, long askedMs, long answeredMs, String clock) {
         for (BrokerRow row : brokers) {
             long differenceMs = Math.max(row.clockMs() - answeredMs, askedMs - row.clockMs());
-            if (differenceMs > CLOCK_DIFFERENCE_MS_MAX) {
+            if (row.clockErrorMs() != 0) {
+                wrongClock(diagnosis, row);
+            } else if (differenceMs > CLOCK_DIFFERENCE_MS_MAX) {
                 diagnosis.warning(
                         "The clock of broker " + row.broker() + " is " + Amounts.duration(differenceMs)
                                 + (row.clockMs() > answeredMs ? " ahead of" : " behind") + ' ' + clock + '.',
                         "Synchronize both with NTP. Retention, lag in seconds and searches by time depend on the clocks.");
             }
         }
-        return "The clocks agree with " + clock + '.';
+        return "The clocks agree with " + clock + '.'
+                + brokers.stream()
+                        .filter(row -> row.expiryWaitMs() > 0)
+                        .map(row -> " Broker " + row.broker() + " was stopped for long, so its retention catches up in "
+                                + Amounts.duration(row.expiryWaitMs()) + '.')
+                        .collect(Collectors.joining());
+    }
+
+    private static void wrongClock(Diagnosis diagnosis, BrokerRow row) {
+        String clock = "The clock of broker " + row.broker();
+        String error = Amounts.duration(Math.abs(row.clockErrorMs()));
+        if (row.expiryWaitMs() > 0) {
+            diagnosis.warning(
+                    clock + " has jumped forward by " + error + ". Retention and other expiries follow it in "
+                            + Amounts.duration(row.expiryWaitMs()) + '.',
+                    "If the time of day is wrong, correct it before then, or raise clock.jump.wait.ms.");
+        } else {
+            diagnosis.warning(
+                    clock + " is " + error + (row.clockErrorMs() > 0 ? " ahead of" : " behind")
+                            + " the time that most voters agree on.",
+                    "Synchronize it with NTP. Until then the broker uses their time for records and retention.");
+        }
     }
 
     static String certificates(Diagnosis diagnosis, List<BrokerRow> brokers, long nowMs) {

@@ -82,7 +82,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
         try {
             while (!Thread.interrupted()) {
                 Thread.sleep(intervalMs);
-                check(metadata.clock().millis());
+                check(metadata.clock().expiryMs());
             }
         } catch (InterruptedException interrupted) {
             LOG.debug("The broker is shutting down", interrupted);

@@ -197,7 +197,7 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
     private CoordinatorResult<TransactionShardCommand, TransactionShardChange> removeExpiredIds(Timestamps now) {
         List<TransactionShardChange> removals = new ArrayList<>();
         for (Transaction transaction : transactions.values()) {
-            if (transaction.isIdle() && now.wallMs() - transaction.updatedMs() >= config.idExpirationMs()) {
+            if (transaction.isIdle() && now.expiryMs() - transaction.updatedMs() >= config.idExpirationMs()) {
                 removals.add(new Removed(transaction.id()));
             }
         }

@@ -21,6 +21,7 @@ public record RestorePoints(List<KeptPoint> kept, long begun, Optional<RestoreOr
     public static final RestorePoints NONE = new RestorePoints(List.of(), 0, Optional.empty());
 
     private static final int NEWEST_KEPT = 3;
+    private static final int KEPT_IN_DOUBT_MAX = 100;
 
     /** The retention time has so many periods. Each keeps one point. */
     private static final int PERIODS = 24;
@@ -48,6 +49,16 @@ public record RestorePoints(List<KeptPoint> kept, long begun, Optional<RestoreOr
     /** Returns the highest number that a point of this cluster can have in the store. */
     public long highestNumber() {
         return Math.max(begun, latest().map(KeptPoint::number).orElse(0L));
+    }
+
+    /** Keeps all older points, up to a limit, if the new one is ahead of the time for expiries: the clock may be wrong. */
+    public List<KeptPoint> keptAfter(KeptPoint point, long retentionMs, long expiryMs) {
+        if (point.timeMs() <= expiryMs) {
+            return keptAfter(point, retentionMs);
+        }
+        List<KeptPoint> all = new ArrayList<>(kept.subList(0, Math.min(kept.size(), KEPT_IN_DOUBT_MAX - 1)));
+        all.add(point);
+        return all;
     }
 
     /** Returns the points to keep after a new one: the newest, and a selection of those within the retention time. */

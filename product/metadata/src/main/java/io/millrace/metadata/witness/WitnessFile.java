@@ -33,9 +33,16 @@ final class WitnessFile {
 
     private final Path path;
     private final String magic;
+    private final String fault;
     private boolean isFailing;
 
     WitnessFile(Path path, String magic) {
+        this(path, magic, "lost metadata");
+    }
+
+    /** @param fault what the file reveals, for messages */
+    WitnessFile(Path path, String magic, String fault) {
+        this.fault = fault;
         this.path = path;
         this.magic = magic;
     }
@@ -53,9 +60,7 @@ final class WitnessFile {
                 return Optional.of(LongBuffer.wrap(values));
             }
         }
-        LOG.warn(
-                "{} is damaged, so this start cannot check that the metadata is complete. The broker writes it again",
-                path);
+        LOG.warn("{} is damaged, so this start may not notice {}. The broker writes it again", path, fault);
         return Optional.empty();
     }
 
@@ -66,7 +71,7 @@ final class WitnessFile {
             isFailing = false;
         } catch (IOException e) {
             if (!isFailing) {
-                LOG.warn("Cannot write {}, so the next start may not notice lost metadata: {}", path, e.toString());
+                LOG.warn("Cannot write {}, so the next start may not notice {}: {}", path, fault, e.toString());
             }
             isFailing = true;
         }

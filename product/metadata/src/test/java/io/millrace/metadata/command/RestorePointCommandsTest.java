@@ -15,6 +15,7 @@ import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -107,5 +108,16 @@ class RestorePointCommandsTest {
             assertThat(CommandCodec.decode(ByteBuffer.wrap(CommandCodec.encode(command))))
                     .isEqualTo(command);
         }
+    }
+
+    @Test
+    void keepsAllPointsWhileTheClockIsInDoubt() {
+        List<KeptPoint> kept = List.of(
+                new KeptPoint(1, 0, true), new KeptPoint(2, 1_000, true), new KeptPoint(3, 2_000, true));
+        var points = new RestorePoints(kept, 0, Optional.empty());
+        var added = new KeptPoint(4, 1_000_000_000, true);
+
+        assertThat(points.keptAfter(added, 24_000, 3_000)).hasSize(4);
+        assertThat(points.keptAfter(added, 24_000, added.timeMs())).hasSize(3);
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.monitoring.telemetry.ClientTelemetry;
 import io.millrace.monitoring.telemetry.ClientTelemetry.Subscribed;
 import io.millrace.monitoring.telemetry.TelemetryClient;
+import io.millrace.system.BrokerClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -31,7 +32,7 @@ public record GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry)
             RequestContext context, GetTelemetrySubscriptionsRequestData request) {
         Uuid instanceId =
                 request.clientInstanceId().equals(Uuid.ZERO_UUID) ? Uuid.randomUuid() : request.clientInstanceId();
-        Subscribed subscribed = telemetry.subscribe(TelemetryClient.of(instanceId, context), context.nowMs());
+        Subscribed subscribed = telemetry.subscribe(TelemetryClient.of(instanceId, context), BrokerClock.SYSTEM.steadyMs());
         GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();
         return CompletableFuture.completedFuture(
                 subscribed.error() == Errors.NONE

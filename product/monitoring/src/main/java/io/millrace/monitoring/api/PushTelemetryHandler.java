@@ -4,6 +4,7 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.monitoring.telemetry.ClientTelemetry;
 import io.millrace.monitoring.telemetry.TelemetryClient;
+import io.millrace.system.BrokerClock;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.kafka.common.Uuid;
@@ -32,7 +33,7 @@ public record PushTelemetryHandler(ClientTelemetry telemetry) implements ApiHand
                 request.compressionType(),
                 bytes,
                 request.terminating(),
-                context.nowMs());
+                BrokerClock.SYSTEM.steadyMs());
         if (error != Errors.NONE || bytes == 0) {
             return CompletableFuture.completedFuture(response(error));
         }
@@ -47,7 +48,7 @@ public record PushTelemetryHandler(ClientTelemetry telemetry) implements ApiHand
                 request.metrics(),
                 CompressionType.forId(request.compressionType()),
                 request.terminating(),
-                context.nowMs());
+                BrokerClock.SYSTEM.steadyMs());
     }
 
     private static PushTelemetryResponseData response(Errors error) {

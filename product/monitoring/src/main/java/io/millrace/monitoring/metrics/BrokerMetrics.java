@@ -7,6 +7,7 @@ import io.millrace.broker.share.SharePartitions;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.clock.ClockStatus;
 import io.millrace.metadata.controller.QuorumState;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkServer;
@@ -94,6 +95,7 @@ public final class BrokerMetrics {
         addDirectories(metrics, directories);
         addPartitions(metrics, metadata.image());
         addSizes(metrics, directories);
+        addClock(metrics, metadata.clockStatus());
         new DamageMetrics(activity.damage(), counts.repairs()).addTo(metrics);
         metrics.counter(
                         "millrace_hung_transactions_total",
@@ -118,6 +120,18 @@ public final class BrokerMetrics {
                         times.buckets(),
                         times.totalNanos()));
         return metrics.families();
+    }
+
+    private static void addClock(MetricFamilies metrics, ClockStatus clock) {
+        metrics.gauge(
+                        "millrace_clock_error_seconds",
+                        "Distance of this machine's clock from the time that the voters agree on, or the size of a"
+                                + " jump that expiries do not follow yet. 0 within the tolerance.")
+                .sample(Math.abs(clock.errorMs()) / 1000);
+        metrics.gauge(
+                        "millrace_expiry_wait_seconds",
+                        "Time until retention and other expiries follow a jump of the clock or a long stop.")
+                .sample(Math.ceilDiv(clock.waitMs(), 1000));
     }
 
     private void addThrottledClients(MetricFamilies metrics) {

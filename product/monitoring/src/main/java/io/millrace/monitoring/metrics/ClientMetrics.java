@@ -3,6 +3,7 @@ package io.millrace.monitoring.metrics;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.monitoring.telemetry.PushedMetrics.Family;
 import io.millrace.monitoring.telemetry.PushedMetrics.Sample;
+import io.millrace.system.BrokerClock;
 
 /** Metrics that clients have pushed to this broker. */
 record ClientMetrics(PushedMetrics pushed) implements MetricsSource {
@@ -16,7 +17,7 @@ record ClientMetrics(PushedMetrics pushed) implements MetricsSource {
                         "millrace_client_metrics_dropped_total",
                         "Values that clients have pushed beyond the limits of the broker.")
                 .sample(pushed.droppedCount());
-        for (Family family : pushed.families(System.currentTimeMillis())) {
+        for (Family family : pushed.families(BrokerClock.SYSTEM.steadyMs())) {
             if (family.isCounter()) {
                 metrics.counter(family.name(), HELP);
             } else {

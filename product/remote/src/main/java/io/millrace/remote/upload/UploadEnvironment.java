@@ -4,7 +4,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.remote.RemoteSettings;
 import io.millrace.remote.store.ObjectStore;
-import java.time.InstantSource;
+import io.millrace.system.BrokerClock;
 import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -24,6 +24,6 @@ public record UploadEnvironment(
         CopyQuota quota,
         UploadLoop loop,
         Executor blocking,
-        InstantSource clock,
+        BrokerClock clock,
         LongSupplier nanoTime,
         LongSupplier random) {}

@@ -11,10 +11,10 @@ import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.Tiering.RemoteRange;
+import io.millrace.system.BrokerClock;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +49,7 @@ final class TestBroker {
         uploads = newUploads();
     }
 
-    private InstantSource clock() {
+    private BrokerClock clock() {
         return () -> Instant.ofEpochMilli(cluster.loop.nowMs());
     }
 

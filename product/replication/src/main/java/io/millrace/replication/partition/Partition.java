@@ -131,7 +131,7 @@ public final class Partition {
                 .thenCompose(_ -> log())
                 .thenCompose(open -> open.producers()
                         .thenAccept(producers -> TransactionMarkerAppend.missedBy(
-                                        open, producers, deletions, System.currentTimeMillis())
+                                        open, producers, deletions, nowMs())
                                 .forEach(marker -> shell.handle(new UrgentAppendRequested(marker)))))
                 .whenComplete((_, failure) -> {
                     if (failure != null && shell.status().role() instanceof PartitionRole.Elected) {
@@ -328,7 +328,7 @@ public final class Partition {
      */
     public CompletableFuture<Errors> endTransaction(
             long producerId, short epoch, TransactionMarker marker, TransactionVerificationState terms) {
-        var append = new TransactionMarkerAppend(marker.batch(System.currentTimeMillis(), producerId, epoch), terms);
+        var append = new TransactionMarkerAppend(marker.batch(nowMs(), producerId, epoch), terms);
         append(append);
         return append.outcome();
     }
@@ -480,5 +480,10 @@ public final class Partition {
 
     public LogSummary logSummary() {
         return shell.query(PartitionStateMachine::logSummary);
+    }
+
+    /** The time of day for records and markers. It is that of the cluster if the clock of this machine is wrong. */
+    public long nowMs() {
+        return logs.clock().millis();
     }
 }

@@ -10,6 +10,7 @@ enum FileKind {
     WITNESS("meta\\.witness"),
     CLUSTER("meta/cluster"),
     CLEAN_SHUTDOWN("meta/run"),
+    CLOCK("meta/clock"),
     LOG_DIRS("meta/directories"),
     LOG_DIR_ID("meta\\.properties"),
     COMMANDS("meta/commands-\\d+\\.log"),

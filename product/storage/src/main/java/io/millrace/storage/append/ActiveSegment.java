@@ -94,7 +94,7 @@ final class ActiveSegment {
             return;
         }
         var space = new PreallocationPolicy.Space(segment.position(), tailEnd(segment), segment.stableHash());
-        long bytes = policy().decide(space, preallocator.stepBytes(), state.config(), volume.nowMs());
+        long bytes = policy().decide(space, preallocator.stepBytes(), state.config(), volume.steadyMs());
         if (bytes > 0 && volume.mayPlanPreallocation(bytes) && preallocator.isReady()) {
             plannedEnd = space.tailEnd() + bytes;
         }
@@ -102,7 +102,7 @@ final class ActiveSegment {
 
     private PreallocationPolicy policy() {
         if (policy == null) {
-            policy = new PreallocationPolicy(volume.nowMs());
+            policy = new PreallocationPolicy(volume.steadyMs());
         }
         return policy;
     }
@@ -125,7 +125,7 @@ final class ActiveSegment {
         }
         long bytes = to - tailEnd(segment);
         if (preallocator.isDiskCongested()) {
-            policy().congested(volume.nowMs());
+            policy().congested(volume.steadyMs());
         } else if (bytes > 0 && volume.mayPreallocate(bytes)) {
             segment.preallocate(preallocator, to);
         }
@@ -160,7 +160,7 @@ final class ActiveSegment {
         trimPlanned = preallocator != null
                 && isPreallocated()
                 && (volume.needsPreallocatedSpace()
-                        || (!policy().isBusy(volume.nowMs()) && !preallocator.isDiskCongested()));
+                        || (!policy().isBusy(volume.steadyMs()) && !preallocator.isDiskCongested()));
     }
 
     /** Whether an append needs a new segment: by size, by age, or because an index is full. */

@@ -59,7 +59,7 @@ public final class LogWriter {
         this.producers = recovered.producers();
         this.appends = new AppendGroup(volume, recovered);
         this.active = new ActiveSegment(this, directory, flush, active);
-        this.openedMs = volume.nowMs();
+        this.openedMs = volume.steadyMs();
         this.producersExpiredMs = openedMs;
     }
 
@@ -139,7 +139,7 @@ public final class LogWriter {
         return state.incompleteProducersFrom() != IncompleteProducers.NONE
                 && task.append().origin() == Origin.CLIENT
                 && RecordBatchFormat.producerId(task.batches(), task.start()) >= 0
-                && Math.abs(volume.nowMs() - openedMs) < REPAIR_PAUSE_MS;
+                && volume.steadyMs() - openedMs < REPAIR_PAUSE_MS;
     }
 
     /** A follower's log starts where the first batch from the leader does. */
@@ -212,7 +212,7 @@ public final class LogWriter {
      * thread.
      */
     public boolean mayHaveExpiredProducers() {
-        return volume.nowMs() - producersExpiredMs >= volume.producerIdExpirationMs() / 144;
+        return volume.steadyMs() - producersExpiredMs >= volume.producerIdExpirationMs() / 144;
     }
 
     /** Whether there is preallocated space, which {@link #checkpoint} gives back in time. Safe for any thread. */
@@ -245,8 +245,8 @@ public final class LogWriter {
     }
 
     public void expireProducers() {
-        producersExpiredMs = volume.nowMs();
-        producers.expire(producersExpiredMs, volume.producerIdExpirationMs());
+        producersExpiredMs = volume.steadyMs();
+        producers.expire(volume.expiryMs(), volume.producerIdExpirationMs());
     }
 
     /**

@@ -163,7 +163,7 @@ final class CleanerRun {
                 keys,
                 transactions,
                 List.of(last, lastCommitted),
-                new RecordRetention.Times(volume.nowMs(), retentionMs, range.committedEnd())));
+                new RecordRetention.Times(volume.nowMs(), volume.expiryMs(), retentionMs, range.committedEnd())));
     }
 
     /** Groups the segments before an offset, so that compaction does not leave many small ones. */

@@ -192,7 +192,7 @@ public final class LogCleaner {
                 || !state.segments().damageFrom(state.localStartOffset()).isEmpty()) {
             return null;
         }
-        CleanableRange range = new CleanableRange(state, volume.cleanedOffsets().cleanedTo(id), volume.nowMs());
+        CleanableRange range = new CleanableRange(state, volume.cleanedOffsets().cleanedTo(id), volume.expiryMs());
         try {
             CleanableLog cleanable = range.find();
             return cleanable.isDue(range.config().minDirtyRatio()) ? new Candidate(log, range, cleanable) : null;

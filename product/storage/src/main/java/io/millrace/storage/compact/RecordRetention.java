@@ -34,7 +34,7 @@ final class RecordRetention {
      *
      * @param committedEnd end of the committed and flushed records
      */
-    record Times(long nowMs, long deleteRetentionMs, long committedEnd) {}
+    record Times(long nowMs, long expiryMs, long deleteRetentionMs, long committedEnd) {}
 
     /** @param lastOfProducers the last record of each producer. Several maps if the end of the log may still change */
     RecordRetention(
@@ -60,7 +60,7 @@ final class RecordRetention {
         if (control && obsolete) {
             OptionalLong horizon = deleteHorizonMs(batch);
             newlyObsoleteMarker = horizon.isEmpty();
-            obsolete = horizon.isPresent() && horizon.getAsLong() <= times.nowMs;
+            obsolete = horizon.isPresent() && horizon.getAsLong() <= times.expiryMs;
         } else {
             newlyObsoleteMarker = false;
         }
@@ -103,7 +103,7 @@ final class RecordRetention {
             return false;
         }
         OptionalLong horizon = deleteHorizonMs(batch);
-        return data.hasValue() || horizon.isEmpty() || times.nowMs < horizon.getAsLong();
+        return data.hasValue() || horizon.isEmpty() || times.expiryMs < horizon.getAsLong();
     }
 
     /** Returns the delete horizon that the present batch needs, -1 for none. */

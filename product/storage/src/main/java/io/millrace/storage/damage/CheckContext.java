@@ -50,6 +50,10 @@ final class CheckContext {
         return checkedBytes;
     }
 
+    long steadyMs() {
+        return config.clock().steadyMs();
+    }
+
     long nowMs() {
         return config.clock().millis();
     }

@@ -252,11 +252,11 @@ public final class CheckRunner implements LogChecks, DamageReports {
         }
         if (stopping
                 || !now.damaged().equals(before.damaged())
-                || Math.abs(context.nowMs() - savedMs) >= SAVE_INTERVAL_MS) {
+                || context.steadyMs() - savedMs >= SAVE_INTERVAL_MS) {
             try {
                 now.write(volume);
                 saved = now;
-                savedMs = context.nowMs();
+                savedMs = context.steadyMs();
             } catch (IOException e) {
                 LOG.debug(
                         "Cannot save the state of the checks: {}",

@@ -47,7 +47,7 @@ final class RequestedPasses {
                     new CheckPass(context, log -> topic.map(log.topic()::equals).orElse(true), null), bytesPerSecond);
             passes.put(id, requested);
         }
-        requested.askedMs = context.nowMs();
+        requested.askedMs = context.steadyMs();
         return requested.pass;
     }
 
@@ -77,7 +77,7 @@ final class RequestedPasses {
     boolean step() {
         boolean stepped = false;
         for (Requested each : all()) {
-            if (Math.abs(context.nowMs() - each.askedMs) >= ABANDONED_MS) {
+            if (context.steadyMs() - each.askedMs >= ABANDONED_MS) {
                 remove(each);
             } else if (each.pass.canStep() && each.allowance.isLeft()) {
                 each.allowance.spend(each.pass.step());

@@ -160,7 +160,7 @@ public final class Journal {
                 next.restart(++generation);
             }
             part.flushLogs(volume);
-            switchedMs = volume.nowMs();
+            switchedMs = volume.steadyMs();
             other = part;
             part = next;
         }
@@ -170,7 +170,7 @@ public final class Journal {
 
     private boolean isSwitchDue(long fileBytes) {
         return fileBytes >= SWITCH_BYTES_MAX
-                || (fileBytes >= SWITCH_BYTES && Math.abs(volume.nowMs() - switchedMs) >= SWITCH_INTERVAL_MS);
+                || (fileBytes >= SWITCH_BYTES && volume.steadyMs() - switchedMs >= SWITCH_INTERVAL_MS);
     }
 
     private ByteBuffer buffer() {

@@ -160,6 +160,16 @@ public final class Volume {
         return config.clock().millis();
     }
 
+    /** The time of day for decisions that delete for good. */
+    public long expiryMs() {
+        return config.clock().expiryMs();
+    }
+
+    /** Monotonic time for durations. */
+    public long steadyMs() {
+        return config.clock().steadyMs();
+    }
+
     public CleanedOffsets cleanedOffsets() {
         return cleanedOffsets;
     }
@@ -269,7 +279,7 @@ public final class Volume {
                 yield "the volume of " + path + " is full";
             }
             case TRANSIENT -> {
-                long now = nowMs();
+                long now = steadyMs();
                 if (now - lastTemporaryFailureMs.getAndSet(now) >= WARNING_INTERVAL_MS) {
                     LOG.warn("{}: a request failed and can be retried: {}", path, cause.getMessage());
                 }

@@ -75,7 +75,7 @@ final class DeletedLogs {
         }
         Path renamed = volume.newDeletedPath(task.path());
         disk.rename(task.path(), renamed);
-        deletes.add(renamed, volume.nowMs() + task.delayMs());
+        deletes.add(renamed, volume.steadyMs() + task.delayMs());
         return true;
     }
 

@@ -88,12 +88,16 @@ public final class LogMaintenance implements Worker.Step {
 
     /** Deletes the renamed directory of a log whose deletion the last run did not complete. Safe for any thread. */
     public void deleteRenamed(Path path) {
-        put(new MaintenanceTask.Run(() -> deletes.add(path, volume.nowMs())));
+        put(new MaintenanceTask.Run(() -> deletes.add(path, volume.steadyMs())));
     }
 
     /** Deletes a damaged file that an earlier run has kept, when its time is over or the volume needs the space. Safe for any thread. */
     public void deleteWhenDue(DamagedFiles.Kept file) {
-        put(new MaintenanceTask.Run(() -> deletes.add(file.path(), file.untilMs())));
+        put(new MaintenanceTask.Run(() -> deleteAtItsTime(file)));
+    }
+
+    private void deleteAtItsTime(DamagedFiles.Kept file) {
+        deletes.add(file.path(), volume.steadyMs() + file.untilMs() - volume.expiryMs());
     }
 
     /** Stops the thread after it has done everything queued before. */
@@ -218,7 +222,7 @@ public final class LogMaintenance implements Worker.Step {
         deletedLogs.forgetCompaction();
         deletedLogs.complete();
         truncateAll();
-        freeingSpace = deletes.deleteDue(volume.isShortOfSpace() ? Long.MAX_VALUE : volume.nowMs());
+        freeingSpace = deletes.deleteDue(volume.isShortOfSpace() ? Long.MAX_VALUE : volume.steadyMs());
         renamedLogs.renameAll();
     }
 
@@ -269,7 +273,7 @@ public final class LogMaintenance implements Worker.Step {
             if (disk.exists(SegmentName.path(segment.directory(), segment.baseOffset(), SegmentName.LOG))) {
                 disk.syncDirectory(segment.directory());
             }
-            deletes.add(segment, volume.nowMs());
+            deletes.add(segment, volume.steadyMs());
         }
     }
 
@@ -283,7 +287,7 @@ public final class LogMaintenance implements Worker.Step {
 
     private void deleteSegments(MaintenanceTask.AdvanceStart newStart) throws IOException {
         for (Segment segment : newStart.deleted()) {
-            deletes.add(segment, volume.nowMs() + newStart.log().config().fileDeleteDelayMs());
+            deletes.add(segment, volume.steadyMs() + newStart.log().config().fileDeleteDelayMs());
         }
     }
 
@@ -373,8 +377,8 @@ public final class LogMaintenance implements Worker.Step {
     private void replaceSegments(MaintenanceTask.ReplaceSegments replace) throws IOException {
         try {
             SegmentSwap.run(disk, replace.replaced(), replace.by(), volume.nowMs())
-                    .ifPresent(kept -> deletes.add(kept.path(), kept.untilMs()));
-            long atMs = volume.nowMs() + replace.log().config().fileDeleteDelayMs();
+                    .ifPresent(this::deleteAtItsTime);
+            long atMs = volume.steadyMs() + replace.log().config().fileDeleteDelayMs();
             for (Segment segment :
                     replace.replaced().subList(1, replace.replaced().size())) {
                 deletes.add(segment, atMs);

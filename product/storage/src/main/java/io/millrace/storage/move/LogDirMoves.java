@@ -226,7 +226,7 @@ public final class LogDirMoves implements LogOperations, Worker.Step {
                 bytes,
                 (double) bytesPerSecondMax,
                 1,
-                TimeUnit.MILLISECONDS.toNanos(config.clock().millis()));
+                TimeUnit.MILLISECONDS.toNanos(config.clock().steadyMs()));
     }
 
     /** Reports that a move has read batches. Runs on the thread of the moves. */

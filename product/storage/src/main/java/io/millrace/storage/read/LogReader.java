@@ -69,7 +69,7 @@ public final class LogReader {
     private void checkIfRepeated(long offset, LogSlice slice) {
         if (slice.isEmpty()) {
             repeatedReads.forgetReadsBefore(offset);
-        } else if (repeatedReads.repeats(offset, slice.upperOffset(), volume.nowMs())) {
+        } else if (repeatedReads.repeats(offset, slice.upperOffset(), volume.steadyMs())) {
             var _ = volume.suspect(
                     state.partition(), offset, slice.upperOffset() - 1, DamageReports.Evidence.REPEATED_READ);
         }

@@ -258,7 +258,7 @@ public final class ProducerLoader {
         } else if (markedIncomplete != IncompleteProducers.NONE) {
             IncompleteProducers.clear(disk, path);
         }
-        producers.expire(volume.nowMs(), volume.producerIdExpirationMs());
+        producers.expire(volume.expiryMs(), volume.producerIdExpirationMs());
     }
 
     /** Reads the newest valid snapshot and returns its offset, or a default if there is none. */

@@ -58,7 +58,7 @@ final class Retention {
             return Eviction.apply(log, config, segments, ages, mayRoll, guard);
         }
         long newStart = RetentionRules.newStart(
-                ages, config, start, durable.offset(), log.volume().nowMs());
+                ages, config, start, durable.offset(), log.volume().expiryMs());
         if (newStart == start) {
             return CompletableFuture.completedFuture(null);
         }

@@ -28,7 +28,7 @@ final class RetentionDueTimes {
             due = new DueTime(config, dueMs(volume, partition, config));
         }
         next.put(partition, due);
-        return due.ms <= volume.nowMs();
+        return due.ms <= volume.expiryMs();
     }
 
     private static long dueMs(Volume volume, TopicIdPartition partition, LogConfig config) {

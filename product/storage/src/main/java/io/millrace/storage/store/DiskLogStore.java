@@ -32,6 +32,7 @@ import io.millrace.storage.repair.LogRepairer;
 import io.millrace.storage.retention.RetentionSweep;
 import io.millrace.storage.work.BackgroundRate;
 import io.millrace.storage.work.Workers;
+import io.millrace.system.BrokerClock;
 import io.millrace.system.IoConsumer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -109,6 +110,11 @@ public final class DiskLogStore implements LogStore {
         }
         moves.directoryFailed();
         onOffline.accept(directory.path());
+    }
+
+    @Override
+    public BrokerClock clock() {
+        return config.clock();
     }
 
     @Override

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.time.InstantSource;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -138,7 +137,7 @@ final class ModelRun {
     private DiskLogStore open() throws IOException {
         LogStoreConfig config = new LogStoreConfig(
                 DIRECTORIES,
-                InstantSource.fixed(Instant.EPOCH),
+                () -> Instant.EPOCH,
                 partition -> models.stream()
                         .filter(model -> model.partition.equals(partition))
                         .findFirst()

@@ -10,7 +10,6 @@ import io.millrace.storage.TestConfigs;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.time.Instant;
-import java.time.InstantSource;
 import org.junit.jupiter.api.Test;
 
 /** A sealed time index has lost its last entry. The last batches are older than the remaining entry, so they do not show that. */
@@ -18,7 +17,7 @@ class ShortenedTimeIndexTest {
     private static final int NOW_MS = 1_000;
     private static final LogConfig CONFIG = TestConfigs.retention(6 * 5_000, 500, -1);
 
-    private final SimStore sim = new SimStore(1, InstantSource.fixed(Instant.ofEpochMilli(NOW_MS)), "/a/data");
+    private final SimStore sim = new SimStore(1, () -> Instant.ofEpochMilli(NOW_MS), "/a/data");
     private final PartitionLog log;
 
     ShortenedTimeIndexTest() throws IOException {

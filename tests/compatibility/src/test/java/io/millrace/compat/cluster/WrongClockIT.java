@@ -5,14 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.ClusterMetadata;
-import io.millrace.compat.Host;
-import io.millrace.compat.Prerequisite;
+import io.millrace.compat.ShiftedClock;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -32,48 +28,27 @@ class WrongClockIT {
 
     @Test
     void oneClockThatIsAheadDeletesNoRecordsAlsoAfterARestart(@TempDir Path directory) throws Exception {
-        Prerequisite.command("faketime");
-        Path offset = directory.resolve("offset");
-        setClock(offset, "+0");
+        var clock = new ShiftedClock(directory.resolve("offset"));
         try (StartedCluster cluster = StartedCluster.start("right-clock", 2, SETTINGS)) {
-            cluster.addBroker("wrong-clock", withClockFrom(offset), SETTINGS);
+            cluster.addBroker("wrong-clock", clock.host(), SETTINGS);
             ClusterMetadata.awaitThreeVoters(cluster.clients());
             StartedBroker wrong = cluster.broker(2);
             createWithRecord(cluster, "ledger", Duration.ofHours(6));
 
-            setClock(offset, "+7h");
+            clock.set("+7h");
             await().atMost(Duration.ofMinutes(1))
                     .until(() -> wrong.log().contains("ahead of the time that most voters"));
             awaitRetention(cluster);
             assertThat(cluster.clients().readAll("ledger", 1)).hasSize(1);
 
             wrong.stop();
-            setClock(offset, "+10y");
+            clock.set("+10y");
             wrong.startAgain();
             awaitRetention(cluster);
             cluster.awaitInSync("ledger");
             assertThat(wrong.log()).doesNotContainPattern("Deleting the records of \\S*ledger");
             assertThat(cluster.clients().readAll("ledger", 1)).hasSize(1);
         }
-    }
-
-    /** The dynamic linker expands $LIB. */
-    private static Host withClockFrom(Path offset) {
-        return new Host(
-                Host.LOCAL.address(),
-                List.of(
-                        "env",
-                        "LD_PRELOAD=/usr/$LIB/faketime/libfaketimeMT.so.1",
-                        "FAKETIME_TIMESTAMP_FILE=" + offset,
-                        "FAKETIME_CACHE_DURATION=1",
-                        "FAKETIME_DONT_FAKE_MONOTONIC=1",
-                        "FAKETIME_FORCE_MONOTONIC_FIX=0",
-                        "NO_FAKE_STAT=1"));
-    }
-
-    private static void setClock(Path file, String offset) throws IOException {
-        Path next = Files.writeString(file.resolveSibling("next"), offset + "\n");
-        Files.move(next, file, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Retention still works on broker 2. After two topics in turn, it has also made a whole pass. */

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.FreePort;
 import io.millrace.compat.RawConnection;
+import io.millrace.compat.ShiftedClock;
 import io.millrace.compat.StartedBroker;
 import io.millrace.compat.StartedCluster;
 import io.millrace.compat.tls.Certificate;
@@ -49,13 +50,15 @@ final class AlertFaults implements AutoCloseable {
     private final Path volume;
     private final Path smallVolume;
     private final Path bucket;
+    private final ShiftedClock singleClock;
     private final List<Integer> metricsPorts = List.of(FreePort.next(), FreePort.next(), FreePort.next());
     private final int singleMetricsPort = FreePort.next();
     private final StartedCluster cluster = StartedCluster.start("AlertsIT", 0, Map.of());
     private final StartedCluster single = StartedCluster.start("AlertsIT-single", 0, Map.of());
 
     /** @param smallVolume has 32 MB */
-    AlertFaults(Path volume, Path smallVolume) {
+    AlertFaults(Path volume, Path smallVolume) throws IOException {
+        this.singleClock = new ShiftedClock(volume.resolve("clock-offset"));
         this.volume = volume;
         this.smallVolume = smallVolume;
         this.bucket = volume.resolve("bucket");
@@ -188,6 +191,7 @@ final class AlertFaults implements AutoCloseable {
     void startSingleBrokerWithExpiringCertificate() throws Exception {
         single.addBroker(
                 "AlertsIT-single",
+                singleClock.host(),
                 Map.of(
                         "log.dirs",
                         volume.resolve("single") + "," + smallVolume.resolve("data"),
@@ -199,6 +203,10 @@ final class AlertFaults implements AutoCloseable {
                         "PLAINTEXT:SSL",
                         "ssl.keystore.location",
                         Certificate.of(volume, "broker").pem().toString()));
+    }
+
+    void setClockOfSingleBrokerForward() throws IOException {
+        singleClock.set("+7h");
     }
 
     void fillDiskExcept(int freeMegabytes) throws IOException {

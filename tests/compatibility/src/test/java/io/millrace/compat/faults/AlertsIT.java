@@ -73,6 +73,7 @@ class AlertsIT {
                             AlertFaults::readLostObject,
                             "broker_index='0'",
                             List.of("ObjectsLost", "RemoteReadsFail")),
+                    new Case(AlertFaults::setClockOfSingleBrokerForward, "job='single'", "ClockWrong"),
                     new Case(faults -> faults.fillDiskExcept(8), "job='single'", "DiskFillsUp")),
             List.of(
                     new Case(AlertFaults::blockUploads, "broker_index='0'", "UploadsFail"),

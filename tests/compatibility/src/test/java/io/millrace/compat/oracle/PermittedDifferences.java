@@ -75,6 +75,7 @@ final class PermittedDifferences {
             "console.schema.registry.ssl.truststore.password",
             "console.schema.registry.ssl.truststore.type",
             "console.schema.registry.url",
+            "clock.jump.wait.ms",
             "deleted.topic.retention.ms",
             "default.replication.factor",
             "durability",

@@ -66,7 +66,7 @@ public final class FetchHandler implements ApiHandler<FetchRequestData> {
         FetchSession session = sessions.session(request.sessionId());
         Errors error = session == null
                 ? Errors.FETCH_SESSION_ID_NOT_FOUND
-                : sessions.update(session, request, byTopicId, context.nowMs());
+                : sessions.update(session, request, byTopicId, context.steadyMs());
         return session == null || error != Errors.NONE
                 ? CompletableFuture.completedFuture(new FetchResponseData().setErrorCode(error.code()))
                 : start(context, request, incrementalFetch(session, request));

@@ -188,7 +188,7 @@ final class FetchSession {
             return List.of();
         }
         changes.drain(this::makeDue);
-        if (!present.equals(conditions) || Math.abs(nowMs - readAllMs) >= READ_ALL_INTERVAL_MS) {
+        if (!present.equals(conditions) || nowMs - readAllMs >= READ_ALL_INTERVAL_MS) {
             conditions = present;
             readAllMs = nowMs;
             partitions.values().forEach(this::makeDue);

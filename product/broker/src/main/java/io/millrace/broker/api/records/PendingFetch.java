@@ -68,7 +68,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     private List<FetchedPartition> partitionsToRead() {
         var conditions = new FetchSession.Conditions(
                 fetcher.isolation(), reader.replication().replicas().fetchVersion());
-        return fetchContext.partitionsToRead(conditions, context.nowMs());
+        return fetchContext.partitionsToRead(conditions, context.steadyMs());
     }
 
     /** The event loop must not wait for a disk, so the blocking pool reads old records first. */
@@ -215,7 +215,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
 
     private void respond() {
         fetchContext.end();
-        FetchResponseData response = fetchContext.response(results, context.nowMs());
+        FetchResponseData response = fetchContext.response(results, context.steadyMs());
         if (response.errorCode() != Errors.NONE.code()) {
             release();
         }

@@ -53,7 +53,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private final RequestContext context;
     private final short acks;
     private final Origin origin;
-    private final long nowMs;
+    private final long receivedMs;
     private final long deadlineNanos;
     private final Supplier<ClusterImage> image;
     private final Semaphore conversionPermits;
@@ -86,7 +86,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         this.context = context;
         this.origin = request.acks() == RecordImport.ACKS ? Origin.IMPORT : Origin.CLIENT;
         this.acks = origin == Origin.IMPORT ? PartitionAppend.ACKS_ALL : request.acks();
-        this.nowMs = context.nowMs();
+        this.receivedMs = context.nowMs();
         this.deadlineNanos = context.startedNanos() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
         this.topics = new ArrayList<>(request.topics().size());
         this.image = image;
@@ -128,7 +128,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
                         batch,
                         settings,
                         context.apiVersion(),
-                        nowMs,
+                        partition.nowMs(),
                         validation == null ? null : validation.firstPass());
         if (rejected != null) {
             reject(partition, result, rejected);
@@ -175,6 +175,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private void append(Append append, ByteBuffer batch) {
         Partition partition = append.partition;
         TopicSettings settings = partition.settings();
+        long nowMs = partition.nowMs();
         boolean convert = RecordBatchValidation.needsDecompression(batch, settings, nowMs)
                 && !RecordConversion.acceptQuickly(batch, settings, nowMs);
         if (convert || partition.conversions().busy()) {
@@ -349,7 +350,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
                 partition.traffic().received(bytes, records);
                 boolean replicated = acks == ACKS_ALL
                         && partition.leaderAndEpoch().image().inSync().size() > 1;
-                context.wrote(partition.id().topicId(), bytes, records, nowMs, replicated);
+                context.wrote(partition.id().topicId(), bytes, records, receivedMs, replicated);
                 result.setBaseOffset(baseOffset)
                         .setLogAppendTimeMs(appendTimeMs)
                         .setLogStartOffset(logStartOffset(partition));

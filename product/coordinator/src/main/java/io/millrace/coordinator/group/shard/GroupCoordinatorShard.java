@@ -241,7 +241,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
 
     private CoordinatorResult<GroupShardCommand, GroupShardChange> expireOffsets(Timestamps now) {
         return new CoordinatorResult<>(
-                GroupResults.logged(offsetExpiration.tombstones(store, now.wallMs())),
+                GroupResults.logged(offsetExpiration.tombstones(store, now.expiryMs())),
                 List.of(),
                 List.of(nextExpiration(now)),
                 false);

@@ -38,6 +38,7 @@ public final class BrokerConfigs {
     public static final String AUTO_CREATE_TOPICS_ENABLE = "auto.create.topics.enable";
     public static final String DELETE_TOPIC_ENABLE = "delete.topic.enable";
     public static final String DELETED_TOPIC_RETENTION_MS = "deleted.topic.retention.ms";
+    public static final String CLOCK_JUMP_WAIT_MS = "clock.jump.wait.ms";
     public static final String LOG_RETENTION_CHECK_INTERVAL_MS = "log.retention.check.interval.ms";
     public static final String REPLICA_ALTER_LOG_DIRS_IO_MAX_BYTES_PER_SECOND =
             "replica.alter.log.dirs.io.max.bytes.per.second";

@@ -34,6 +34,11 @@ final class BrokerLogKeys {
                                 + " undelete' can restore it. A change also applies to topics that are deleted already."
                                 + " Set it to 0 if deleted records must not be kept.")
                         .clusterWide(),
+                broker(BrokerConfigs.CLOCK_JUMP_WAIT_MS, LONG, "3600000", ValidValues.atLeast(0))
+                        .doc("Time in milliseconds for which retention and other expiries ignore a jump of the clock by"
+                                + " ten minutes or more, unless a majority of at least three brokers confirms the time."
+                                + " Raise it if a wrong clock may go unnoticed for longer. 0 ends a wait.")
+                        .clusterWide(),
                 broker(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS, INT, "86400000", ValidValues.atLeast(1))
                         .doc("Time in milliseconds that a partition remembers an idle idempotent producer, to"
                                 + " detect duplicates. Lower it to save memory if there are many short-lived"

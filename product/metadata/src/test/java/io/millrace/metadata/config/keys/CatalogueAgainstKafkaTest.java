@@ -46,6 +46,7 @@ class CatalogueAgainstKafkaTest {
             "console.schema.registry.ssl.truststore.password",
             "console.schema.registry.ssl.truststore.type",
             "console.schema.registry.url",
+            "clock.jump.wait.ms",
             "deleted.topic.retention.ms",
             "durability",
             "log.dir.reserve.bytes",

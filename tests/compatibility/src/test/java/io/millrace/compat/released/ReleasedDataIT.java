@@ -60,6 +60,9 @@ class ReleasedDataIT {
     /** Feature level 9. The single broker of level 8 and the first cluster of three, after their upgrade and the deletion of a topic. The cluster has the result of a rebalance, and the queue "jobs". */
     private static final String LEVEL_9 = "/released/level-9/";
 
+    /** Feature level 10. A single broker after a recovery, whose unknown topic "ledger" has missed an abort and a commit. */
+    private static final String LEVEL_10 = "/released/level-10/";
+
     /** The metadata has the URL of the store. This one is relative to the working directory, so it is valid on every machine. */
     private static final String LEVEL_8_STORE = "file:///proc/self/cwd/data/store";
 
@@ -215,6 +218,20 @@ class ReleasedDataIT {
             var _ = millrace(broker, "topic", "delete", "archive");
             assertThat(ClusterContents.read(new JavaClients(broker.bootstrap())))
                     .isEqualTo(expected());
+        }
+    }
+
+    @Test
+    void standaloneBrokerKeepsOutcomesOfTransactionsInAnUnknownTopic() throws IOException {
+        Path directory = unpacked(LEVEL_10, "one").resolve("one");
+        try (var broker = StartedBroker.launchOn(directory, "level-10", Map.of())) {
+            broker.awaitReady();
+            var _ = millrace(broker, "topic", "adopt", "ledger", "--as", "adopted");
+
+            assertThat(new JavaClients(broker.bootstrap()).readCommitted("adopted", 1))
+                    .extracting(ConsumerRecord::value)
+                    .containsExactly("committed");
+            assertThat(broker.log()).doesNotContain("is damaged");
         }
     }
 

@@ -44,7 +44,8 @@ final class ClockWatch implements AutoCloseable {
         ClusterClock clock = metadata.clock();
         configure(clock, config, metadata.image());
         metadata.subscribe((before, after, delta) -> {
-            if (!delta.configs().isEmpty() || before.members().size() != after.members().size()) {
+            if (!delta.configs().isEmpty()
+                    || before.members().size() != after.members().size()) {
                 configure(clock, config, after);
             }
         });

@@ -131,7 +131,8 @@ final class LocalLogDirs implements LogDirStatus {
         if (!isMember && RejoinedFile.exists(config.metadataDirectory())) {
             repeatLostUndeletions();
         }
-        for (var announcement : replicas.unknownLogs().announcements(metadata.image(), metadata.clock().millis())) {
+        for (var announcement : replicas.unknownLogs()
+                .announcements(metadata.image(), metadata.clock().millis())) {
             StartupWait.applyUntilConfirmed(metadata, announcement);
         }
         replicas.unknownLogs().setAside(metadata.image());

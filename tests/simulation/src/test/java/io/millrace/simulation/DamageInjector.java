@@ -107,13 +107,16 @@ final class DamageInjector {
             return;
         }
         List<Batch> batches = batches(segment);
-        int safe = (int) batches.stream().filter(batch -> batch.lastOffset() < safeEnd).count();
+        int safe = (int)
+                batches.stream().filter(batch -> batch.lastOffset() < safeEnd).count();
         if (safe > 0) {
             // A replica cannot tell which offsets beside a damaged batch compaction has removed.
             int at = random.nextInt(safe);
             Batch batch = batches.get(at);
             long from = at == 0 ? segment.baseOffset() : batches.get(at - 1).lastOffset() + 1;
-            long to = at + 1 < batches.size() ? batches.get(at + 1).baseOffset() : Math.min(end, state.end().offset());
+            long to = at + 1 < batches.size()
+                    ? batches.get(at + 1).baseOffset()
+                    : Math.min(end, state.end().offset());
             if (take(damaged, from, to)) {
                 flip(host, segment, batch);
             }

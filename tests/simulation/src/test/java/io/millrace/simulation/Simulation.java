@@ -342,7 +342,9 @@ final class Simulation {
         Map<String, String> all = new TreeMap<>(configs);
         all.put(TopicConfig.RETENTION_MS_CONFIG, "-1");
         all.put(TopicConfigs.DURABILITY, plan.isDurableOnDisk() ? "disk" : "memory");
-        all.put(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, Integer.toString(Math.min(plan.replicas(name), SimulationPlan.MIN_IN_SYNC_REPLICAS)));
+        all.put(
+                TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG,
+                Integer.toString(Math.min(plan.replicas(name), SimulationPlan.MIN_IN_SYNC_REPLICAS)));
         all.put(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG, Boolean.toString(allowsUncleanElection));
         cluster.quorum().append(new CreateTopic(name, WorkloadTopics.topicId(name), assignment, all));
     }

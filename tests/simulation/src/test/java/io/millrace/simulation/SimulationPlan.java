@@ -50,7 +50,8 @@ record SimulationPlan(
     static SimulationPlan random(Random random, Set<Extra> extras) {
         int brokers = 3 + random.nextInt(3);
         // At durability=memory, a power failure beside a faulty file would hit two copies of a record.
-        boolean isDurableOnDisk = random.nextInt(4) > 0 || extras.contains(Extra.FILE_FAULTS) || extras.contains(Extra.SINGLE_REPLICA);
+        boolean isDurableOnDisk =
+                random.nextInt(4) > 0 || extras.contains(Extra.FILE_FAULTS) || extras.contains(Extra.SINGLE_REPLICA);
         int jobs = random.nextInt(3);
         if (random.nextInt(8) == 0) {
             // High load: followers always fetch more than they have flushed.

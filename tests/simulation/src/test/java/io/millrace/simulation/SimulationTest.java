@@ -45,7 +45,8 @@ class SimulationTest {
     @DisabledIfSystemProperty(named = "seed", matches = ".+")
     @Tag("system")
     void topicsWithOneReplicaKeepTheirInvariants() {
-        assertInvariants(SimulationPlan.FIRST_SINGLE_REPLICA_SEED + FIRST % SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
+        assertInvariants(
+                SimulationPlan.FIRST_SINGLE_REPLICA_SEED + FIRST % SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
     }
 
     private static void assertInvariants(long first, int count) {

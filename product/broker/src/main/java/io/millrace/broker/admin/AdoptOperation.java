@@ -107,7 +107,9 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
                         .filter(row -> InternalTopics.isReserved(row.topic())
                                 && image.topic(row.topic()).isEmpty())
                         .collect(Collectors.groupingBy(
-                                UnknownLogRow::topic, TreeMap::new, Collectors.mapping(UnknownLogRow::topicId, Collectors.toSet())));
+                                UnknownLogRow::topic,
+                                TreeMap::new,
+                                Collectors.mapping(UnknownLogRow::topicId, Collectors.toSet())));
         idsByName.values().removeIf(ids -> ids.size() > 1);
         idsByName.forEach((topic, ids) -> {
             try {

@@ -70,7 +70,9 @@ record AdoptionPlan(ClusterImage image, TopicDefaults defaults) {
 
     private static long nextProducerId(List<UnknownLogRow> logs) {
         long lastId = logs.stream().mapToLong(UnknownLogRow::lastProducerId).reduce(-1, Math::max);
-        return lastId < 0 ? 0 : lastId + Math.min(SKIPPED_PRODUCER_IDS, (RecordImport.FIRST_PRODUCER_ID - lastId) / 2) + 1;
+        return lastId < 0
+                ? 0
+                : lastId + Math.min(SKIPPED_PRODUCER_IDS, (RecordImport.FIRST_PRODUCER_ID - lastId) / 2) + 1;
     }
 
     private void requireValid(String name, int firstNew, int needed, int count) {

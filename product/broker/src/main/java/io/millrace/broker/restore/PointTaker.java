@@ -220,7 +220,9 @@ final class PointTaker {
     private void keep(RestorePoints state, PointSummary point) {
         var added = new KeptPoint(point.number(), point.timeMs(), point.complete());
         submit(new MetadataCommand.KeepRestorePoints(
-                point.number(), state.keptAfter(added, settings().retentionMs(), metadata.clock().expiryMs())));
+                point.number(),
+                state.keptAfter(
+                        added, settings().retentionMs(), metadata.clock().expiryMs())));
     }
 
     /** Deletes all points, so that they no longer keep remote segments from being deleted. */

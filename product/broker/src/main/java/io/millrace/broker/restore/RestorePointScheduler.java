@@ -170,7 +170,9 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         }
         if (failuresInRow > 0) {
             long backoffMs = FIRST_RETRY_MS << Math.min(failuresInRow - 1, RETRY_DOUBLINGS_MAX);
-            return failedMs + Math.min(backoffMs, Math.max(interval, FIRST_RETRY_MS)) - metadata.clock().steadyMs();
+            return failedMs
+                    + Math.min(backoffMs, Math.max(interval, FIRST_RETRY_MS))
+                    - metadata.clock().steadyMs();
         }
         return restored.get()
                 ? 0

@@ -47,7 +47,8 @@ final class MissedMarkers {
     private static boolean getsMarkers(ClusterImage image, Uuid id, String name, List<Integer> partitions) {
         return image.topic(id)
                 .filter(topic -> topic.name().equals(name)
-                        && partitions.stream().allMatch(index -> index < topic.partitions().size()))
+                        && partitions.stream()
+                                .allMatch(index -> index < topic.partitions().size()))
                 .isPresent();
     }
 }

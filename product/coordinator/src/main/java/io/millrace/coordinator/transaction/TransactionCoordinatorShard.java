@@ -222,7 +222,9 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
 
     @Override
     public void recordsLost() {
-        transactions.values().forEach(each -> producersWithLostEpochs.add(each.producer().id()));
+        transactions
+                .values()
+                .forEach(each -> producersWithLostEpochs.add(each.producer().id()));
     }
 
     private void put(Transaction next) {

@@ -1,7 +1,5 @@
 package io.millrace.coordinator.group;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.SimulatedWorld;
@@ -24,6 +22,8 @@ import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchRespon
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class DeletedTopicOffsetsTest {
     private static final GroupClient CLIENT = new GroupClient((short) 9, "client", "/127.0.0.1");

@@ -131,7 +131,8 @@ public final class CommandCodec {
             case ChangeConfigs change -> header(out, CHANGE_CONFIGS).list(change.changes(), each -> write(out, each));
             case AllocateProducerIds allocate ->
                 header(out, ALLOCATE_PRODUCER_IDS).int32(allocate.brokerId()).int32(allocate.count());
-            case SkipProducerIds skip -> header(out, CommandFormatV1.SKIP_PRODUCER_IDS).int64(skip.random());
+            case SkipProducerIds skip ->
+                header(out, CommandFormatV1.SKIP_PRODUCER_IDS).int64(skip.random());
             case RecordUnknownTopics unknown ->
                 DeletedTopicFields.write(header(out, CommandFormatV1.RECORD_UNKNOWN_TOPICS), unknown);
             case SetScramCredential set -> UserFields.write(header(out, SET_SCRAM_CREDENTIAL), set);

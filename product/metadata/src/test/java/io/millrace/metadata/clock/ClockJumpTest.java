@@ -18,7 +18,8 @@ class ClockJumpTest {
     private ClusterClock clock = newClock();
 
     private ClusterClock newClock() {
-        var started = new ClusterClock(() -> trueMs + errorMs, () -> Duration.ofMillis(trueMs - bootMs).toNanos());
+        var started = new ClusterClock(
+                () -> trueMs + errorMs, () -> Duration.ofMillis(trueMs - bootMs).toNanos());
         started.configure(HOUR_MS, false);
         return started;
     }

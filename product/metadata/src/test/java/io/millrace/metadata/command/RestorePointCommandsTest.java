@@ -112,8 +112,8 @@ class RestorePointCommandsTest {
 
     @Test
     void keepsAllPointsWhileTheClockIsInDoubt() {
-        List<KeptPoint> kept = List.of(
-                new KeptPoint(1, 0, true), new KeptPoint(2, 1_000, true), new KeptPoint(3, 2_000, true));
+        List<KeptPoint> kept =
+                List.of(new KeptPoint(1, 0, true), new KeptPoint(2, 1_000, true), new KeptPoint(3, 2_000, true));
         var points = new RestorePoints(kept, 0, Optional.empty());
         var added = new KeptPoint(4, 1_000_000_000, true);
 

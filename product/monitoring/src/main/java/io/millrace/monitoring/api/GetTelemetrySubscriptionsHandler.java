@@ -32,7 +32,8 @@ public record GetTelemetrySubscriptionsHandler(ClientTelemetry telemetry)
             RequestContext context, GetTelemetrySubscriptionsRequestData request) {
         Uuid instanceId =
                 request.clientInstanceId().equals(Uuid.ZERO_UUID) ? Uuid.randomUuid() : request.clientInstanceId();
-        Subscribed subscribed = telemetry.subscribe(TelemetryClient.of(instanceId, context), BrokerClock.SYSTEM.steadyMs());
+        Subscribed subscribed =
+                telemetry.subscribe(TelemetryClient.of(instanceId, context), BrokerClock.SYSTEM.steadyMs());
         GetTelemetrySubscriptionsResponseData response = new GetTelemetrySubscriptionsResponseData();
         return CompletableFuture.completedFuture(
                 subscribed.error() == Errors.NONE

@@ -71,7 +71,8 @@ public final class RegistryState {
     /** The number of a subject's next version. Skips lost versions that other schemas refer to, whose meaning would change. */
     int nextVersion(String subject) {
         int number = subject(subject).nextVersion();
-        while (number < Integer.MAX_VALUE && schemas.referring(subject, number).findAny().isPresent()) {
+        while (number < Integer.MAX_VALUE
+                && schemas.referring(subject, number).findAny().isPresent()) {
             number++;
         }
         return number;

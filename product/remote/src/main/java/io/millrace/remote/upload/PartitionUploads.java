@@ -143,7 +143,8 @@ final class PartitionUploads {
                 log.segmentsFrom(Math.max(remote.endOffset(), logStartOffset)),
                 committed,
                 settings,
-                RetentionCheck.Limits.of(log.config(), services.environment.clock().expiryMs()),
+                RetentionCheck.Limits.of(
+                        log.config(), services.environment.clock().expiryMs()),
                 nowMs);
     }
 

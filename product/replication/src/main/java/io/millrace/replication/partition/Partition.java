@@ -130,8 +130,7 @@ public final class Partition {
         var _ = whenCompared()
                 .thenCompose(_ -> log())
                 .thenCompose(open -> open.producers()
-                        .thenAccept(producers -> TransactionMarkerAppend.missedBy(
-                                        open, producers, deletions, nowMs())
+                        .thenAccept(producers -> TransactionMarkerAppend.missedBy(open, producers, deletions, nowMs())
                                 .forEach(marker -> shell.handle(new UrgentAppendRequested(marker)))))
                 .whenComplete((_, failure) -> {
                     if (failure != null && shell.status().role() instanceof PartitionRole.Elected) {

@@ -40,7 +40,11 @@ class IdsAfterLossTest {
         BrokerServer broker = BrokerServer.start(BrokerConfig.of(
                 Ledger.SETTINGS,
                 Map.of(),
-                Map.of("listen", "PLAINTEXT://127.0.0.1:" + port, "data.dir", root.resolve("data").toString())));
+                Map.of(
+                        "listen",
+                        "PLAINTEXT://127.0.0.1:" + port,
+                        "data.dir",
+                        root.resolve("data").toString())));
         port = Ledger.port(broker);
         return broker;
     }
@@ -106,7 +110,10 @@ class IdsAfterLossTest {
             for (String topic : List.of("same", "taken", "early")) {
                 ledger.create(topic, 1);
             }
-            ledger.admin().createPartitions(Map.of("grown", NewPartitions.increaseTo(2))).all().get();
+            ledger.admin()
+                    .createPartitions(Map.of("grown", NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
             aborts = begin(ledger, "aborts", "aborted");
             commits = begin(ledger, "commits", "record 0");
         }

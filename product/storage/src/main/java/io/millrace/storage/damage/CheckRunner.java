@@ -250,9 +250,7 @@ public final class CheckRunner implements LogChecks, DamageReports {
         if (before == null || now.equals(before) || !volume.isOnline()) {
             return;
         }
-        if (stopping
-                || !now.damaged().equals(before.damaged())
-                || context.steadyMs() - savedMs >= SAVE_INTERVAL_MS) {
+        if (stopping || !now.damaged().equals(before.damaged()) || context.steadyMs() - savedMs >= SAVE_INTERVAL_MS) {
             try {
                 now.write(volume);
                 saved = now;

@@ -228,9 +228,15 @@ class ReleasedDataIT {
             broker.awaitReady();
             var _ = millrace(broker, "topic", "adopt", "ledger", "--as", "adopted");
 
-            assertThat(new JavaClients(broker.bootstrap()).readCommitted("adopted", 1))
-                    .extracting(ConsumerRecord::value)
-                    .containsExactly("committed");
+            var clients = new JavaClients(broker.bootstrap());
+            try (var consumer = clients.consumer(Map.of("isolation.level", "read_committed"))) {
+                consumer.assign(List.of(new TopicPartition("adopted", 0)));
+                consumer.seekToBeginning(consumer.assignment());
+
+                assertThat(JavaClients.poll(consumer, 1))
+                        .extracting(ConsumerRecord::value)
+                        .containsExactly("committed");
+            }
             assertThat(broker.log()).doesNotContain("is damaged");
         }
     }

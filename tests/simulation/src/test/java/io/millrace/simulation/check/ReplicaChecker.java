@@ -1,6 +1,5 @@
 package io.millrace.simulation.check;
 
-import org.apache.kafka.common.record.internal.ControlRecordType;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.remote.RemoteLog;
@@ -27,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /** Compares the committed records of the replicas of a partition. Reads the files, so that it makes no broker notice damage. */

@@ -54,7 +54,8 @@ record CreateDelegationTokenHandler(TokenRequests tokens) implements ApiHandler<
             return CompletableFuture.completedFuture(error(error.get(), requester, owner));
         }
         DelegationTokenImage token = token(request, requester, owner);
-        return deleteExpired(Math.min(token.issuedMs(), tokens.metadata().clock().expiryMs()))
+        return deleteExpired(
+                        Math.min(token.issuedMs(), tokens.metadata().clock().expiryMs()))
                 .thenCompose(_ -> CommandResults.submit(tokens.metadata(), new SetDelegationToken(token)))
                 .thenApply(result -> result.isFailure() ? error(result.error(), requester, owner) : response(token));
     }

@@ -145,7 +145,9 @@ public final class DeletedTopicOffsets {
         }
         return deleted.idsOnceNamed(name).stream()
                 .flatMap(id -> deleted.deletionsOf(id).stream())
-                .filter(deletion -> !deletion.awaitsAdoption() && deletion.name().equals(name) && deletion.timeMs() >= value.commitTimestampMs())
+                .filter(deletion -> !deletion.awaitsAdoption()
+                        && deletion.name().equals(name)
+                        && deletion.timeMs() >= value.commitTimestampMs())
                 .min(Comparator.comparingLong(Deletion::timeMs))
                 .map(deletion -> deleted.currentId(deletion.topicId()))
                 .orElse(Uuid.ZERO_UUID);

@@ -48,6 +48,7 @@ import io.millrace.server.StartupStages.Extensions;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.StartupStages.Network;
 import io.millrace.server.StartupStages.Storage;
+import io.millrace.server.clock.ClockWatch;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.AuthorizerUpdates;
 import io.millrace.server.settings.ClientFileUpdates;

@@ -23,6 +23,7 @@ import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkConfig.ConnectionLimits;
 import io.millrace.replication.follower.ReplicationConfig;
+import io.millrace.server.clock.ClockWatch;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.ConnectionQuotaUpdates;
 import io.millrace.server.settings.CoordinatorSettings;

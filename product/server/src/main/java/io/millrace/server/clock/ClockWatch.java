@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.clock;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.clock.ClockStatus;
@@ -18,7 +18,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Configures the wait after a jump of the clock, reports it in the log, and saves it for the next start. Has one thread. */
-final class ClockWatch implements AutoCloseable {
+public final class ClockWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClockWatch.class);
     private static final long INTERVAL_MS = 1_000;
     private static final long SAVE_INTERVAL_MS = 60_000;
@@ -39,7 +39,7 @@ final class ClockWatch implements AutoCloseable {
     }
 
     /** To be called before anything can expire. */
-    static ClockWatch start(UpgradableMetadataLog metadata, EffectiveConfig config, Path metaDirectory)
+    public static ClockWatch start(UpgradableMetadataLog metadata, EffectiveConfig config, Path metaDirectory)
             throws IOException {
         ClusterClock clock = metadata.clock();
         configure(clock, config, metadata.image());
@@ -60,7 +60,7 @@ final class ClockWatch implements AutoCloseable {
         clock.configure(waitMs(config.brokerValues(image)), image.members().size() >= BROKERS_TO_OUTVOTE);
     }
 
-    static long waitMs(ConfigValues values) {
+    public static long waitMs(ConfigValues values) {
         return values.longValue(BrokerConfigs.CLOCK_JUMP_WAIT_MS);
     }
 

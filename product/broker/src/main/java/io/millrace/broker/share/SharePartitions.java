@@ -49,6 +49,10 @@ public final class SharePartitions {
         return environment.settings(groupId);
     }
 
+    public ShareEnvironment environment() {
+        return environment;
+    }
+
     public DeadLetterCounts deadLetterCounts() {
         return environment.deadLetterCounts();
     }

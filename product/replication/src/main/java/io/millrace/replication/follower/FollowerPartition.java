@@ -1,5 +1,6 @@
 package io.millrace.replication.follower;
 
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.comparison.LogSummary;
 import io.millrace.replication.partition.FollowerPosition;
@@ -17,6 +18,7 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -355,6 +357,8 @@ final class FollowerPartition {
             var _ = partition.advanceLogStart(leaderLogStart).whenComplete((_, failure) -> {
                 if (failure == null) {
                     fetcher.fetch(this);
+                } else if (ErrorMapping.cause(failure) instanceof UnknownTopicOrPartitionException) {
+                    LOG.debug("{}: deleted before its log start could advance", partition.id());
                 } else {
                     LOG.warn(
                             "{}: cannot advance the log start offset to the leader's, {}; retrying",

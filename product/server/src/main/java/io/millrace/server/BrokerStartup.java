@@ -49,6 +49,7 @@ import io.millrace.server.StartupStages.Extensions;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.StartupStages.Network;
 import io.millrace.server.StartupStages.Storage;
+import io.millrace.server.clock.ClockWatch;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.AuthorizerUpdates;
 import io.millrace.server.settings.ClientFileUpdates;
@@ -130,6 +131,7 @@ final class BrokerStartup {
         LogDirOwners.check(config.metadataDirectory(), config.directories());
         Network network = openNetwork();
         Metadata metadata = openMetadata(network);
+        opened.add(ClockWatch.start(metadata.node().metadata(), metadata.config(), config.metadataDirectory()));
         remote = RemoteStorageSetup.open(config, metadata, opened);
         Storage storage = openStorage(metadata);
         CompletableFuture<String> failure = watch(metadata, storage);

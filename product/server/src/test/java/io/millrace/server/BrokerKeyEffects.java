@@ -23,6 +23,7 @@ import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkConfig.ConnectionLimits;
 import io.millrace.replication.follower.ReplicationConfig;
+import io.millrace.server.clock.ClockWatch;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.ConnectionQuotaUpdates;
 import io.millrace.server.settings.CoordinatorSettings;
@@ -211,6 +212,7 @@ final class BrokerKeyEffects {
                 "false",
                 config -> new EffectiveConfig(0, config.properties()).autoCreatesTopics(ClusterImage.EMPTY),
                 false);
+        addValue("clock.jump.wait.ms", "5", ClockWatch::waitMs, 5L);
         addValue("deleted.topic.retention.ms", "5", DeletedTopicRetention::configuredMs, 5L);
         add("delete.topic.enable", "false", handlers.andThen(HandlerSettings::deleteTopics), false);
         Function<BrokerConfig, TopicDefaults> topics = handlers.andThen(HandlerSettings::topicDefaults);

@@ -43,6 +43,14 @@ class SimulationTest {
         assertInvariants(SimulationPlan.FIRST_REDRIVE_SEED + offset, SEEDS / 50);
     }
 
+    @Test
+    @DisabledIfSystemProperty(named = "seed", matches = ".+")
+    @Tag("system")
+    void topicsWithOneReplicaKeepTheirInvariants() {
+        assertInvariants(
+                SimulationPlan.FIRST_SINGLE_REPLICA_SEED + FIRST % SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
+    }
+
     /** They have a slow clock beside an undelete, compaction beside damage, and a store that misses an object once. */
     @ParameterizedTest
     @ValueSource(longs = {410_145, 410_222, 410_713, 420_794})

@@ -60,6 +60,9 @@ class ReleasedDataIT {
     /** Feature level 9. The single broker of level 8 and the first cluster of three, after their upgrade and the deletion of a topic. The cluster has the result of a rebalance, and the queue "jobs". */
     private static final String LEVEL_9 = "/released/level-9/";
 
+    /** Feature level 10. A single broker after a recovery, whose unknown topic "ledger" has missed an abort and a commit. */
+    private static final String LEVEL_10 = "/released/level-10/";
+
     /** The metadata has the URL of the store. This one is relative to the working directory, so it is valid on every machine. */
     private static final String LEVEL_8_STORE = "file:///proc/self/cwd/data/store";
 
@@ -219,6 +222,26 @@ class ReleasedDataIT {
     }
 
     @Test
+    void standaloneBrokerKeepsOutcomesOfTransactionsInAnUnknownTopic() throws IOException {
+        Path directory = unpacked(LEVEL_10, "one").resolve("one");
+        try (var broker = StartedBroker.launchOn(directory, "level-10", Map.of())) {
+            broker.awaitReady();
+            var _ = millrace(broker, "topic", "adopt", "ledger", "--as", "adopted");
+
+            var clients = new JavaClients(broker.bootstrap());
+            try (var consumer = clients.consumer(Map.of("isolation.level", "read_committed"))) {
+                consumer.assign(List.of(new TopicPartition("adopted", 0)));
+                consumer.seekToBeginning(consumer.assignment());
+
+                assertThat(JavaClients.poll(consumer, 1))
+                        .extracting(ConsumerRecord::value)
+                        .containsExactly("committed");
+            }
+            assertThat(broker.log()).doesNotContain("is damaged");
+        }
+    }
+
+    @Test
     void restorePointIsRestored() throws IOException {
         Path directory = Files.createDirectory(archives.resolve("new"));
         Files.move(unpacked(LEVEL_8, "one").resolve("one/store"), directory.resolve("store"));
@@ -255,7 +278,7 @@ class ReleasedDataIT {
                     .containsExactly("{\"to\":{\"city\":\"Oslo\"}}", "{\"items\":3}", "{\"paid\":true}");
             Path schema = Files.writeString(archives.resolve("next.avsc"), "\"int\"");
             assertThat(millrace(broker, "schema", "register", "orders-value", schema.toString()))
-                    .contains("version 4", "id 6");
+                    .contains("version 4", source.equals("data") ? "id 6" : "id 1006");
         }
     }
 

@@ -25,13 +25,16 @@ public final class Engine implements AutoCloseable {
     public static final long MEMORY_BYTES_DEFAULT = 1L << 30;
 
     /** Part of the message for a call that fits several overloads of a function. */
-    static final String UNTYPED_ARGUMENT = "Could not choose a best candidate function";
+    private static final String UNTYPED_ARGUMENT = "Could not choose a best candidate function";
 
     /** Each thread needs buffers that cannot be spilled. */
     private static final long MEMORY_BYTES_PER_THREAD = 128L << 20;
 
-    private static final Pattern MISTAKE =
-            Pattern.compile("(Parser|Binder|Catalog) Error|Invalid Input Error: .* must be a STRUCT");
+    private static final Pattern INVALID =
+            Pattern.compile("(Parser|Catalog) Error|Binder Error: (Referenced|.*GROUP BY)");
+    private static final Pattern MISTYPED = Pattern.compile("Binder Error|Invalid Input Error: .* must be a STRUCT");
+    private static final Pattern BAD_VALUE =
+            Pattern.compile("(Conversion|Out of Range|Invalid Input) Error(?!.*(CSV Error| file ))");
 
     /** The driver's message for every failure before the first row of a streamed result. */
     private static final String CAUSE_LOST = "Invalid Input Error: Invalid result set";
@@ -188,10 +191,18 @@ public final class Engine implements AutoCloseable {
             message = message.lines().findFirst().orElseThrow()
                     + " (Millrace loads no extensions of DuckDB, and reads only local files.)";
         }
-        return new QueryException(
-                MISTAKE.matcher(message).lookingAt() ? QueryException.Kind.INVALID : QueryException.Kind.FAILED,
-                message,
-                failure);
+        return new QueryException(kind(message), message, failure);
+    }
+
+    /** The driver reports nothing but a text. All other code decides by the kind. */
+    private static QueryException.Kind kind(String message) {
+        if (INVALID.matcher(message).lookingAt()) {
+            return QueryException.Kind.INVALID;
+        }
+        if (MISTYPED.matcher(message).lookingAt()) {
+            return QueryException.Kind.MISTYPED;
+        }
+        return BAD_VALUE.matcher(message).lookingAt() ? QueryException.Kind.BAD_VALUE : QueryException.Kind.FAILED;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import java.util.StringJoiner;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
@@ -29,9 +30,9 @@ final class FieldCopy {
         this.place = place;
     }
 
-    /** Returns null if the shape has to be widened first. */
+    /** Returns null if the shape has to be widened first. Without a shape, it copies all fields under their own names. */
     @Nullable
-    String copy(Shape root, DeclaredType declared) throws IOException, SchemaMismatchException {
+    String copy(@Nullable Shape root, DeclaredType declared) throws IOException, SchemaMismatchException {
         json.nextToken();
         value(root, declared, false, true);
         if (json.nextToken() != null) {
@@ -59,6 +60,9 @@ final class FieldCopy {
             case VALUE_STRING -> {
                 String text = json.getText();
                 observe(shape, Traits.ofString(text, declared.kind()), 0, 0);
+                if (shape != null) {
+                    shape.texts().add(text);
+                }
                 string(text);
             }
             case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(shape, declared.kind());
@@ -74,6 +78,7 @@ final class FieldCopy {
         boolean isMap = whole && declared.kind() == DeclaredType.Kind.MAP;
         observe(shape, isMap ? Traits.MAP : Traits.OBJECT, 0, 0);
         int start = copy.append('{').length();
+        StringJoiner others = whole && shape != null && shape.hasOtherFields() ? new StringJoiner(",", "{", "}") : null;
         for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
             json.nextToken();
             Shape field = isMap ? element(shape) : field(shape, name, whole);
@@ -81,7 +86,8 @@ final class FieldCopy {
                 json.skipChildren();
                 continue;
             }
-            separate(start);
+            int end = copy.length();
+            int nameStart = separate(start);
             if (field == null || isMap) {
                 string(name);
                 copy.append(':');
@@ -89,6 +95,15 @@ final class FieldCopy {
                 copy.append(field.jsonLabel());
             }
             value(field, declared.field(name), whole, false);
+            if (field == null && others != null) {
+                others.add(copy.substring(nameStart));
+                copy.setLength(end);
+            }
+        }
+        if (others != null) {
+            separate(start);
+            string(Shape.OTHER_FIELDS);
+            copy.append(':').append(others);
         }
         copy.append('}');
     }
@@ -103,15 +118,20 @@ final class FieldCopy {
         copy.append(']');
     }
 
-    private void separate(int start) {
+    /** Returns the position of the next item. */
+    private int separate(int start) {
         if (copy.length() > start) {
             copy.append(',');
         }
+        return copy.length();
     }
 
     private @Nullable Shape field(@Nullable Shape object, String name, boolean whole) {
         if (object == null || object.isText()) {
             return null;
+        }
+        if (object.hasOtherFields()) {
+            return object.field(name);
         }
         Shape field = whole && place != null ? object.addField(name) : object.field(name);
         fits &= field != null || !whole;

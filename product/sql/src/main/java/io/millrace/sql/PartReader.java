@@ -1,5 +1,7 @@
 package io.millrace.sql;
 
+import io.millrace.sql.syntax.FieldRoles;
+import java.util.function.Supplier;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
@@ -49,10 +51,13 @@ final class PartReader {
     private final RecordDecoding decoding;
     private final Decoding chosen;
     private final Shape shape;
+    private final boolean infersTypes;
     private int widenings;
 
+    /** @param use if it does not use this part, the reader gives all fields under their own names, and infers nothing */
     PartReader(RecordPart part, RecordDecoding decoding, TableUse use) {
         this.topic = use.topic();
+        this.infersTypes = use.uses(part.label());
         this.part = part;
         this.decoding = decoding;
         this.chosen = part == RecordPart.KEY ? decoding.key() : decoding.value();
@@ -75,16 +80,25 @@ final class PartReader {
         return shape.hasName(name);
     }
 
-    synchronized String type(String unknown) {
-        return shape.type(unknown);
+    synchronized String type(Shape.Typing typing) {
+        return shape.type(typing, _ -> {});
+    }
+
+    /** Describes what the query's use of the fields has changed in their types, and the texts whose order can be wrong. */
+    synchronized void warnOfUses(Shape.Typing typing, Supplier<FieldRoles> roles, Consumer<String> warnings) {
+        shape.type(typing, withTopic(warnings));
+        shape.warnOfTextOrder(roles, withTopic(warnings));
+    }
+
+    private Consumer<String> withTopic(Consumer<String> warnings) {
+        return text -> warnings.accept("In topic '" + topic + "', " + text);
     }
 
     synchronized void warnings(WarningKind kind, Consumer<String> warnings) {
-        Consumer<String> withTopic = text -> warnings.accept("In topic '" + topic + "', " + text);
         if (kind == WarningKind.MISSING_FIELD) {
-            shape.warnOfMissingFields(withTopic);
+            shape.warnOfMissingFields(withTopic(warnings));
         } else {
-            shape.warnOfTypes(withTopic);
+            shape.warnOfTypes(withTopic(warnings));
         }
     }
 
@@ -185,15 +199,21 @@ final class PartReader {
     private String copy(byte[] json, DeclaredType declared, ConsumerRecord<byte[], byte[]> record)
             throws IOException, SchemaMismatchException {
         try (JsonParser parser = JSON.getFactory().createParser(json)) {
-            String copy = new FieldCopy(parser, null).copy(shape, declared);
+            String copy = new FieldCopy(parser, null).copy(infersTypes ? shape : null, declared);
             if (copy != null) {
                 return copy;
             }
         }
         synchronized (this) {
             widenings++;
-            try (JsonParser parser = JSON.getFactory().createParser(json)) {
-                return Objects.requireNonNull(new FieldCopy(parser, place(record)).copy(shape, declared));
+            while (true) {
+                int regroupings = shape.regroupings();
+                try (JsonParser parser = JSON.getFactory().createParser(json)) {
+                    String copy = new FieldCopy(parser, place(record)).copy(shape, declared);
+                    if (shape.regroupings() == regroupings) {
+                        return Objects.requireNonNull(copy);
+                    }
+                }
             }
         }
     }

@@ -9,8 +9,12 @@ public final class QueryException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     public enum Kind {
-        /** The text of the query has a mistake, or does not fit the types of the fields. */
+        /** The text of the query has a mistake, such as an unknown name. */
         INVALID,
+        /** The query does not fit the types of the fields. */
+        MISTYPED,
+        /** An expression fails for a value, as a cast can. */
+        BAD_VALUE,
         /** A record cannot be decoded. */
         UNDECODABLE,
         FAILED,
@@ -34,5 +38,15 @@ public final class QueryException extends RuntimeException {
 
     public Kind kind() {
         return kind;
+    }
+
+    /** Returns true if DuckDB has refused the statement before it read a record. */
+    public boolean isMistake() {
+        return kind == Kind.INVALID || kind == Kind.MISTYPED;
+    }
+
+    /** Returns true if the query could succeed on other records. */
+    public boolean dependsOnRecords() {
+        return kind == Kind.MISTYPED || kind == Kind.BAD_VALUE || kind == Kind.UNDECODABLE;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import java.util.function.Predicate;
 import java.util.Collection;
 import java.util.Iterator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -12,6 +13,29 @@ public interface RecordSource {
 
     /** The approximate number of records, for the order of joins and for progress. */
     long size();
+
+    /** For a source whose cursors hold no resources. */
+    default RecordSource filter(Predicate<ConsumerRecord<byte[], byte[]>> keeps) {
+        RecordSource all = this;
+        return new RecordSource() {
+            @Override
+            public Cursor open() {
+                Cursor cursor = all.open();
+                return () -> {
+                    ConsumerRecord<byte[], byte[]> next = cursor.next();
+                    while (next != null && !keeps.test(next)) {
+                        next = cursor.next();
+                    }
+                    return next;
+                };
+            }
+
+            @Override
+            public long size() {
+                return all.size();
+            }
+        };
+    }
 
     /** One pass over the records. One thread at a time uses it. */
     interface Cursor extends AutoCloseable {

@@ -1,5 +1,7 @@
 package io.millrace.sql;
 
+import java.util.Set;
+import java.util.function.Function;
 import com.google.common.collect.Lists;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
@@ -140,6 +142,18 @@ public final class RecordTypes {
         return new TopicRow(entry, key, value, false);
     }
 
+    /** Returns a function that gives the whole value of a record as JSON, with its own names and digits. It gives null for an undecodable value. */
+    public static Function<ConsumerRecord<byte[], byte[]>, @Nullable String> wholeValues(RecordDecoding decoding) {
+        var reader = new PartReader(RecordPart.VALUE, decoding, new TableUse("", false, Set.of()));
+        return entry -> {
+            try {
+                return reader.read(entry);
+            } catch (SchemaMismatchException inFieldThatTheQueryDoesNotUse) {
+                return null;
+            }
+        };
+    }
+
     /** Returns a warning for each used field that none of these records has. */
     public List<String> missingFields(List<ConsumerRecord<byte[], byte[]>> records) {
         List<String> warnings = new ArrayList<>();
@@ -173,7 +187,7 @@ public final class RecordTypes {
             StringBuilder types = new StringBuilder();
             List<String> warnings = new ArrayList<>();
             for (PartReader reader : fresh) {
-                types.append(reader.type("NULL")).append(';');
+                types.append(reader.type(Shape.Typing.of("NULL"))).append(';');
                 reader.warnings(WarningKind.UNEXPECTED_TYPE, warnings::add);
             }
             return new Typed(types.toString(), warnings.isEmpty() ? row : null);

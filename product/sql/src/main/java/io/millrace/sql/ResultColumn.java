@@ -19,10 +19,21 @@ public record ResultColumn(String name, String type) {
         return convert(
                 SqlText.identifier(name),
                 type,
-                (value, scalar) -> scalar.equals("DOUBLE") || scalar.equals("FLOAT")
-                        ? "CASE WHEN isfinite(%1$s) THEN to_json(%1$s) ELSE to_json(to_json(%1$s)::VARCHAR || '') END"
-                                .formatted(value)
-                        : readable(value, scalar));
+                ResultColumn::forJson);
+    }
+
+    private static String forJson(String value, String type) {
+        if (type.equals("DOUBLE") || type.equals("FLOAT")) {
+            return "CASE WHEN isfinite(%1$s) THEN to_json(%1$s) ELSE to_json(to_json(%1$s)::VARCHAR || '') END"
+                    .formatted(value);
+        }
+        String others = SqlText.identifier(Shape.OTHER_FIELDS);
+        if (type.startsWith("STRUCT(") && arguments(type).contains(others + " JSON")) {
+            // A null in the patch removes its field. That hides the field for the others, and named fields without values.
+            return "CASE WHEN %1$s IS NOT NULL THEN json_merge_patch((%1$s).%2$s, to_json(struct_update(%1$s, %2$s := NULL))) END"
+                    .formatted(value, others);
+        }
+        return readable(value, type);
     }
 
     /** The value as text: nested values in JSON, times in ISO 8601, and bytes in base64. */
@@ -58,7 +69,7 @@ public record ResultColumn(String name, String type) {
         return type.equals("BLOB") ? "base64(" + value + ')' : value;
     }
 
-    /** @param scalars takes the expression and the type of each scalar within the value, and returns its replacement */
+    /** @param scalars takes the expression and the type of each scalar and STRUCT within the value, and returns its replacement */
     private static String convert(String value, String type, BinaryOperator<String> scalars) {
         String item = "item" + type.length(); // differs at each depth
         if (type.endsWith("]")) {
@@ -72,7 +83,7 @@ public record ResultColumn(String name, String type) {
             String converted = convert(values, arguments(type).getLast() + "[]", scalars);
             return converted.equals(values) ? value : "map(map_keys(" + value + "), " + converted + ')';
         }
-        return type.startsWith("STRUCT(") ? convertFields(value, type, scalars) : scalars.apply(value, type);
+        return scalars.apply(type.startsWith("STRUCT(") ? convertFields(value, type, scalars) : value, type);
     }
 
     private static String convertFields(String value, String type, BinaryOperator<String> scalars) {

@@ -1,5 +1,11 @@
 package io.millrace.sql;
 
+import io.millrace.sql.syntax.FieldRoles;
+import io.millrace.sql.syntax.FieldRoles.Role;
+import java.util.Comparator;
+import java.util.function.Supplier;
+import java.util.ArrayList;
+import java.util.HashSet;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -21,6 +27,22 @@ final class Shape {
     /** For one key or value, with all nested fields. Each takes memory in every row. */
     static final int FIELDS_MAX = 2_000;
 
+    /** The field of a STRUCT that holds, as JSON, those fields of a too wide object that the query does not name. */
+    static final String OTHER_FIELDS = "millrace:other";
+
+    /**
+     * The choices that the values leave open.
+     *
+     * @param unknown the type of fields that have had no value, and have no role
+     * @param roles give types to absent fields, and add the nested fields that the query reads
+     * @param allowsText a field that the query uses as text becomes text, as it would beside a record that has text there
+     */
+    record Typing(String unknown, FieldRoles roles, boolean allowsText) {
+        static Typing of(String unknown) {
+            return new Typing(unknown, FieldRoles.NONE, false);
+        }
+    }
+
     private final @Nullable Shape parent;
     private final String name;
     private final String jsonLabel;
@@ -31,14 +53,18 @@ final class Shape {
     /** In the order of their first occurrence. */
     private final Set<Shape> ordered = new LinkedHashSet<>();
 
+    private final TextContents texts = new TextContents();
     private volatile @Nullable Shape element;
+    private volatile boolean hasOtherFields;
     private volatile int traits;
     private volatile int wholeDigits;
     private volatile int scale;
     private boolean usedWhole;
+    private boolean isNamed;
     private boolean hasNamedFields;
     private boolean isExpanded;
     private int nestedFields;
+    private int regroupings;
     private String firstConflict = "";
 
     Shape(@Nullable Shape parent, String name) {
@@ -66,6 +92,7 @@ final class Shape {
                     + SqlText.literal(step) + '.');
         }
         hasNamedFields |= !isElement;
+        next.isNamed = true;
         next.use(path.subList(1, path.size()));
     }
 
@@ -80,6 +107,20 @@ final class Shape {
     /** The values are passed on as text, so their fields need no types. */
     boolean isText() {
         return Traits.isMixed(traits) || Traits.has(traits, Traits.WIDE);
+    }
+
+    /** Fields that the query does not name go into {@link #OTHER_FIELDS}. */
+    boolean hasOtherFields() {
+        return hasOtherFields;
+    }
+
+    /** Counts the objects within this key or value that have got {@link #OTHER_FIELDS}. A copy that is in progress meanwhile lacks fields. */
+    int regroupings() {
+        return regroupings;
+    }
+
+    TextContents texts() {
+        return texts;
     }
 
     String jsonLabel() {
@@ -136,24 +177,58 @@ final class Shape {
         }
     }
 
-    /** Turns the innermost object with most of the fields into text. Its names are usually data, such as ids. */
+    /**
+     * Gives up the types within the innermost object that has most of the fields. Its names are usually data, such as ids, or belong to many kinds
+     * of event.
+     */
     private void shrink() {
-        Optional<Shape> inner = children()
-                .filter(child -> child.nestedFields > nestedFields / 2)
-                .findFirst();
-        if (inner.isPresent()) {
-            inner.get().shrink();
-        } else if (needsObject()) {
+        Shape largest = children()
+                .max(Comparator.comparingInt(child -> child.nestedFields))
+                .orElse(null);
+        boolean keepsFields = hasOtherFields || (isExpanded && fields.size() <= FIELDS_MAX / 2);
+        if (largest != null && largest.nestedFields > (keepsFields ? 0 : nestedFields / 2)) {
+            largest.shrink();
+        } else if (isExpanded) {
             throw QueryException.failed(
-                    path() + " has more than " + FIELDS_MAX
-                            + " different fields. Select single fields of it, or valueText.",
+                    path() + " has over " + FIELDS_MAX / 2 + " different fields, which are too many for " + path()
+                            + ".*. Select " + path() + " itself, or single fields of it.",
                     null);
+        } else if (hasNamedFields) {
+            keepOnlyNamedFields();
         } else {
-            count(-nestedFields);
-            traits = withTraits(Traits.WIDE);
-            fields.clear();
-            ordered.clear();
-            element = null;
+            becomeText();
+        }
+    }
+
+    private void becomeText() {
+        if (parent != null) {
+            parent.discount(nestedFields);
+        }
+        nestedFields = 0;
+        traits = withTraits(Traits.WIDE);
+        fields.clear();
+        ordered.clear();
+        element = null;
+    }
+
+    private void keepOnlyNamedFields() {
+        hasOtherFields = true;
+        for (Shape field : List.copyOf(fields.values())) {
+            if (!field.isNamed) {
+                field.becomeText();
+                discount(1);
+            }
+        }
+        fields.values().removeIf(field -> !field.isNamed);
+        ordered.removeIf(field -> !field.isNamed);
+        for (Shape outer = this; outer != null; outer = outer.parent) {
+            outer.regroupings++;
+        }
+    }
+
+    private void discount(int removed) {
+        for (Shape outer = this; outer != null; outer = outer.parent) {
+            outer.nestedFields -= removed;
         }
     }
 
@@ -173,7 +248,7 @@ final class Shape {
         if (!Traits.isMixed(traits) && !Traits.has(traits, Traits.WITHOUT_FIELDS)) {
             firstConflict = place;
         }
-        if (parent != null && parent.element != this) {
+        if (parent != null && parent.element != this && (isNamed || !parent.hasOtherFields)) {
             parent.ordered.add(this);
         }
         int digits = Math.max(wholeDigits, valueDigits);
@@ -183,26 +258,102 @@ final class Shape {
         traits = withTraits(valueTraits);
     }
 
-    /** @param unknown the type of fields that have had no value */
-    String type(String unknown) {
+    /** @param warnings gets each change that the roles cause, and that the user may not expect */
+    String type(Typing typing, Consumer<String> warnings) {
         Shape items = element;
         int kind = traits & Traits.KINDS;
         if (isText()) {
             return "VARCHAR";
         }
+        if (typing.allowsText() && isUsedAsText(kind, typing.roles())) {
+            warnings.accept(path() + " has " + Traits.describe(traits)
+                    + " in some records, but the query needs text there. These values are read as text.");
+            return "VARCHAR";
+        }
         if (kind == Traits.MAP || (kind == Traits.OBJECT && fields.isEmpty())) {
-            return "MAP(VARCHAR, " + (items == null ? unknown : items.type(unknown)) + ')';
+            return "MAP(VARCHAR, " + (items == null ? typing.unknown() : items.type(typing, warnings)) + ')';
         }
         if (kind == Traits.OBJECT || hasNamedFields) {
-            return Stream.concat(ordered.stream(), fields.values().stream())
-                    .distinct()
-                    .map(field -> SqlText.identifier(field.name) + ' ' + field.type(unknown))
-                    .collect(Collectors.joining(", ", "STRUCT(", ")"));
+            return structType(typing, warnings);
         }
         if (kind == Traits.LIST || (kind == 0 && items != null)) {
-            return (items == null ? unknown : items.type(unknown)) + "[]";
+            return (items == null ? absentType(ownName(), true, typing, Set.of()) : items.type(typing, warnings)) + "[]";
         }
-        return kind == 0 ? unknown : Traits.scalarType(traits, wholeDigits, scale);
+        return kind == 0
+                ? absentType(ownName(), isElement(), typing, Set.of())
+                : Traits.scalarType(traits, wholeDigits, scale);
+    }
+
+    private boolean isElement() {
+        return parent != null && parent.element == this;
+    }
+
+    /** An element has the name of its list. */
+    private String ownName() {
+        return parent != null && isElement() ? parent.ownName() : name;
+    }
+
+    private boolean isUsedAsText(int kind, FieldRoles roles) {
+        String field = ownName();
+        return roles.has(field, Role.TEXT)
+                && switch (kind) {
+                    case Traits.NUMBER, Traits.BOOLEAN -> true;
+                    case Traits.OBJECT -> !needsObject() && roles.nestedFields(field).isEmpty();
+                    case Traits.LIST ->
+                        isElement() || !(roles.has(field, Role.LIST) || roles.has(field, Role.MAY_BE_LIST));
+                    default -> false;
+                };
+    }
+
+    private String structType(Typing typing, Consumer<String> warnings) {
+        List<String> members = new ArrayList<>();
+        Stream.concat(ordered.stream(), fields.values().stream())
+                .distinct()
+                .forEach(field -> members.add(SqlText.identifier(field.name) + ' ' + field.type(typing, warnings)));
+        if (hasOtherFields) {
+            members.add(SqlText.identifier(OTHER_FIELDS) + " JSON");
+        } else {
+            for (String absent : typing.roles().nestedFields(ownName())) {
+                if (!hasName(absent)) {
+                    members.add(SqlText.identifier(absent) + ' ' + absentType(absent, false, typing, Set.of()));
+                    warnings.accept("the nested field '" + absent
+                            + "' is NULL in the records that lack it. If all should have it, check its spelling.");
+                }
+            }
+        }
+        return "STRUCT(" + String.join(", ", members) + ')';
+    }
+
+    /**
+     * Returns the type that the query needs for a field without values: {@code year(value.paid)} needs a time.
+     *
+     * @param outer the names of the absent fields around it, which end the recursion for {@code node.node}
+     */
+    private static String absentType(String field, boolean isElement, Typing typing, Set<String> outer) {
+        FieldRoles roles = typing.roles();
+        Set<String> nested = outer.contains(field) ? Set.of() : roles.nestedFields(field);
+        String type = Stream.of(Role.DATE, Role.TIMESTAMP, Role.TIMESTAMPTZ)
+                .filter(role -> roles.has(field, role))
+                .map(Role::name)
+                .findFirst()
+                .orElse(typing.unknown());
+        if (!nested.isEmpty()) {
+            Set<String> around = new HashSet<>(outer);
+            around.add(field);
+            type = nested.stream()
+                    .map(inner -> SqlText.identifier(inner) + ' ' + absentType(inner, false, typing, around))
+                    .collect(Collectors.joining(", ", "STRUCT(", ")"));
+        }
+        boolean isList = roles.has(field, Role.LIST) || (roles.has(field, Role.MAY_BE_LIST) && !type.equals(typing.unknown()));
+        return isList && !isElement ? type + "[]" : type;
+    }
+
+    /** @param roles is asked only if a field has numbers or times in its text */
+    void warnOfTextOrder(Supplier<FieldRoles> roles, Consumer<String> warnings) {
+        if ((traits & Traits.KINDS) == Traits.TEXT && texts.hasNumbersOrTimes()) {
+            texts.warning(path(), ownName(), roles.get()).ifPresent(warnings);
+        }
+        children().forEach(child -> child.warnOfTextOrder(roles, warnings));
     }
 
     /** Describes each type that the user may not expect. */
@@ -211,12 +362,16 @@ final class Shape {
             warnings.accept(path() + " is not an object in some records (see " + firstConflict
                     + "). Its fields are NULL there.");
         }
+        if (hasOtherFields) {
+            warnings.accept(path() + " has too many different fields, so only those that the query names have types."
+                    + " The others are JSON, which Parquet files and to_json show as the field '" + OTHER_FIELDS + "'.");
+        }
         if (Traits.has(traits, Traits.WIDE)) {
             warnings.accept(path() + " is JSON text, because it has too many different fields.");
         } else if (Traits.isMixed(traits)) {
             warnings.accept(path() + " is compared and sorted as text, because it has " + Traits.describe(traits)
                     + " (see " + firstConflict + "). TRY_CAST converts it.");
-        } else if (Traits.has(traits, Traits.EXACT) && type("").equals("DOUBLE")) {
+        } else if (Traits.has(traits, Traits.EXACT) && type(Typing.of(""), warnings).equals("DOUBLE")) {
             warnings.accept(path() + " is rounded to DOUBLE, because no DECIMAL holds all its numbers.");
         } else if (Traits.has(traits, Traits.NANOSECONDS | Traits.DISTANT)) {
             warnings.accept(path() + " is truncated to microseconds, because it has years before 1678 or after 2261.");

@@ -1,5 +1,8 @@
 package io.millrace.sql;
 
+import io.millrace.sql.syntax.FieldRoles;
+import java.util.function.Supplier;
+import com.google.common.base.Suppliers;
 import io.millrace.formats.RecordDecoding;
 import java.util.Collections;
 import java.util.LinkedHashSet;
@@ -29,15 +32,15 @@ public final class TopicQuery {
     private final Query query;
     private final List<TopicTable> tables;
     private final TextRounding textRounding;
-    private final AbsentFields absentFields;
-    private List<String> addedFields = List.of();
+    private final Supplier<FieldRoles> roles;
     private List<String> roundingWarnings = List.of();
 
     /** @param skipsUndecodable otherwise such a record fails the query */
     public TopicQuery(Engine engine, Query query, RecordDecoding decoding, boolean skipsUndecodable) {
         this.query = query;
         this.textRounding = new TextRounding(engine, query);
-        this.absentFields = new AbsentFields(engine, query);
+        this.roles = Suppliers.memoize(() -> new FieldRoles(query.tree(), FunctionCatalog.signatures(engine, query)));
+        FunctionCatalog.correctOverloads(engine, query);
         int threads = Collections.disjoint(ORDERED, query.tree().findValuesAsText("function_name")) ? THREADS_MAX : 1;
         tables = query.tables().stream()
                 .map(use -> new TopicTable(engine, use, decoding, skipsUndecodable, threads))
@@ -64,30 +67,49 @@ public final class TopicQuery {
                 }
             } catch (QueryException e) {
                 tables.forEach(TopicTable::rethrowFailure);
-                while (!isOutdated()) {
-                    if (!mayDependOnTypes(e) || tables.stream().allMatch(TopicTable::isComplete)) {
-                        throw e;
-                    }
+                while (!isOutdated() && mayDependOnTypes(e) && !tables.stream().allMatch(TopicTable::isComplete)) {
                     sample = Math.max(sample, TopicScan.CHUNK_ROWS) * TopicTable.GROWTH;
                     infer(sample);
+                }
+                if (!isOutdated()) {
+                    adaptTypesOrThrow(e, false);
                 }
             }
         }
     }
 
     /**
-     * Infers the types from all records first, and then runs the work exactly once. The types also fit the records of earlier runs.
+     * Runs the work on a part of a topic, with the types of all records of that part and of earlier runs. The rest of the topic can have text in a
+     * field that has only numbers here. So if the query fails, it runs once more with text wherever it needs text.
      *
-     * @param work reads {@link Query#relation}, for example with {@link ResultRows}
+     * @param work reads {@link Query#relation}. It must replace the effects of its previous attempt
      */
-    public void runOnce(Function<TableUse, RecordSource> sources, Runnable work) {
+    public void runOnPart(Function<TableUse, RecordSource> sources, Runnable work) {
         tables.forEach(table -> table.start(sources));
         infer(Long.MAX_VALUE);
-        try {
-            attempt(work);
-        } catch (QueryException e) {
-            tables.forEach(TopicTable::rethrowFailure);
-            throw e;
+        while (true) {
+            try {
+                attempt(work);
+                return;
+            } catch (QueryException e) {
+                tables.forEach(TopicTable::rethrowFailure);
+                adaptTypesOrThrow(e, true);
+            }
+        }
+    }
+
+    /** Identifies the types with which the work runs. */
+    public String types() {
+        return tables.stream().map(TopicTable::viewText).collect(Collectors.joining(";"));
+    }
+
+    /** Gives the fields the types that the query needs. If that changes nothing, as at the second call, the failure is final. */
+    private void adaptTypesOrThrow(QueryException failure, boolean allowsText) {
+        if (mayDependOnTypes(failure)) {
+            tables.forEach(table -> table.adaptTo(roles.get(), allowsText));
+        }
+        if (!isOutdated()) {
+            throw failure;
         }
     }
 
@@ -99,28 +121,10 @@ public final class TopicQuery {
     private void attempt(Runnable work) {
         try {
             tables.forEach(TopicTable::bind);
-            runWithAbsentFields(() -> roundingWarnings = textRounding.check(tables, work));
+            roundingWarnings = textRounding.check(tables, work);
             tables.forEach(TopicTable::rethrowFailure);
         } finally {
             tables.forEach(TopicTable::closeScans);
-        }
-    }
-
-    /** A statement that DuckDB cannot bind has had no effects. */
-    private void runWithAbsentFields(Runnable work) {
-        addedFields = List.of();
-        try {
-            work.run();
-        } catch (QueryException e) {
-            if (e.kind() != QueryException.Kind.INVALID
-                    || tables.isEmpty()
-                    || isOutdated()
-                    || !tables.stream().allMatch(TopicTable::isComplete)) {
-                throw e;
-            }
-            String views = tables.stream().map(TopicTable::viewText).collect(Collectors.joining(";"));
-            addedFields = absentFields.declare(views, e).orElseThrow(() -> e).added();
-            work.run();
         }
     }
 
@@ -144,14 +148,11 @@ public final class TopicQuery {
 
     /** Other mistakes are reported without reading the whole topic. */
     private boolean mayDependOnTypes(QueryException failure) {
-        String message = String.valueOf(failure.getMessage());
-        if (message.startsWith("Binder Error: Referenced")) {
-            return query.expandsFields();
-        }
-        return (message.startsWith("Binder") && !message.contains("GROUP BY"))
-                || message.startsWith("Conversion")
-                || message.startsWith("Out of Range")
-                || message.contains("must be a STRUCT");
+        return switch (failure.kind()) {
+            case MISTYPED, BAD_VALUE -> true;
+            case INVALID -> query.expandsFields();
+            case UNDECODABLE, FAILED, CANCELLED -> false;
+        };
     }
 
     /** The number of undecodable records in the last run. */
@@ -167,8 +168,7 @@ public final class TopicQuery {
             if (kind == WarningKind.UNEXPECTED_TYPE) {
                 warnings.addAll(roundingWarnings);
                 AmbiguousSortKeys.warnings(query, tables).forEach(warnings::add);
-                addedFields.forEach(name -> warnings.add("The nested field '" + name
-                        + "' is NULL in the records that lack it. If all should have it, check its spelling."));
+                tables.forEach(table -> table.warnOfUses(roles, warnings::add));
             }
         }
         return List.copyOf(warnings);

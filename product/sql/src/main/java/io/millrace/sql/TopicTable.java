@@ -1,5 +1,7 @@
 package io.millrace.sql;
 
+import io.millrace.sql.syntax.FieldRoles;
+import java.util.function.Supplier;
 import com.google.common.base.Throwables;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
@@ -20,6 +22,9 @@ final class TopicTable {
     /** Each further attempt of a query knows the types of so many times more records, which limits the repeated work. */
     static final int GROWTH = 8;
 
+    /** This type fits almost every expression, but DuckDB reads no records for a condition on it. */
+    private static final String UNTYPED = "\"NULL\"";
+
     private final Engine engine;
     private final TableUse use;
     private final RecordDecoding decoding;
@@ -31,6 +36,7 @@ final class TopicTable {
     private volatile RecordSource source = RecordSource.of(List.of());
     private volatile List<PartReader> readers = List.of();
     private volatile String view = "";
+    private volatile Shape.Typing completeTyping = Shape.Typing.of(UNTYPED);
 
     /** The types cover all records of the source. */
     private volatile boolean complete;
@@ -69,6 +75,12 @@ final class TopicTable {
         scans.clear();
         failure.set(null);
         complete = readers.isEmpty();
+        completeTyping = Shape.Typing.of(UNTYPED);
+    }
+
+    /** Lets the query's use of the fields decide what the records leave open, until the next start. */
+    void adaptTo(FieldRoles roles, boolean allowsText) {
+        completeTyping = new Shape.Typing(UNTYPED, roles, allowsText);
     }
 
     /** Widens the types to fit the first records. */
@@ -116,12 +128,11 @@ final class TopicTable {
     }
 
     String viewText(boolean asComplete) {
-        // The type NULL fits every expression, but DuckDB reads no records for a condition on it.
-        String unknown = asComplete ? "\"NULL\"" : "VARCHAR";
+        Shape.Typing typing = asComplete ? completeTyping : Shape.Typing.of("VARCHAR");
         List<String> columns = new ArrayList<>();
         for (PartReader reader : readers) {
             String name = reader.part().label();
-            columns.add("json_transform(" + name + "_json, to_json(" + SqlText.literal(reader.type(unknown)) + ")) AS "
+            columns.add("json_transform(" + name + "_json, to_json(" + SqlText.literal(reader.type(typing)) + ")) AS "
                     + name);
         }
         columns.add("json_transform(headers_json, '\"MAP(VARCHAR, VARCHAR)\"') AS headers");
@@ -209,6 +220,10 @@ final class TopicTable {
     /** All passes skip the same records, so only the longest counts. */
     long skipped() {
         return scans.stream().mapToLong(TopicScan::skipped).max().orElse(0);
+    }
+
+    void warnOfUses(Supplier<FieldRoles> roles, Consumer<String> warnings) {
+        readers.forEach(reader -> reader.warnOfUses(completeTyping, roles, warnings));
     }
 
     void warnings(WarningKind kind, Consumer<String> warnings) {

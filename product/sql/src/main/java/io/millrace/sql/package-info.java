@@ -6,7 +6,8 @@
  *
  * <p>Keys and values have ordinary SQL types, because VARIANT and JSON compare and add mixed numbers wrongly. {@code PartReader} decodes them,
  * {@code FieldCopy} copies the used fields, and {@code Shape} infers their types. Invariant: a result counts only if all records that were read
- * fit the types with which the query was bound. Otherwise the query runs again.
+ * fit the types with which the query was bound. Otherwise the query runs again. If it fails with the types of all records, the
+ * package {@code syntax} says which types it needs for the fields that have no values.
  */
 @NullMarked
 package io.millrace.sql;

@@ -1,5 +1,8 @@
 package io.millrace.sql;
 
+import java.time.Instant;
+import java.util.Map;
+import java.util.stream.Collectors;
 import static io.millrace.sql.TestTopics.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -307,6 +310,74 @@ class TopicQueryTest {
     }
 
     @Test
+    void selectsWholeValuesOfTopicWithThousandsOfFields() {
+        String part = IntStream.range(0, 100).mapToObj(i -> "'f" + i + "':" + i).collect(Collectors.joining(","));
+        IntStream.range(0, 25).forEach(i -> topics.values("t", "{'kind':" + i + ",'p" + i + "':{" + part + "}}"));
+        topics.values("t", "{'a':null,'b':[1,'x'],'kind':25}", null);
+        expect("SELECT value FROM t WHERE value.kind = 25 OR value IS NULL", "{a:null,b:[1,x],kind:25}", "");
+        expectWarning("value has too many different fields");
+        expect("SELECT value FROM t WHERE value.p3.f7 = 7", "{kind:3,p3:{" + part.replace("'", "") + "}}");
+        expect("SELECT max(kind), count(p24), count(p0) FROM (SELECT value.* FROM t)", "25,1,1");
+        expectWarning("is JSON text");
+    }
+
+    @Test
+    void warnsOfNumbersAndTimesThatAreOrderedAsText() {
+        topics.values(
+                "t",
+                "{'price':'9.50','at':'2026-01-01T10:00:00Z','local':'2026-01-01T10:00:00+02:00'}",
+                "{'price':'120.00','at':'2026-01-01T11:00:00Z','local':'2026-01-01T09:00:00+00:00'}");
+        for (String sql : List.of(
+                "SELECT max(value.price) FROM t",
+                "SELECT arg_max(key, value.price) FROM t",
+                "SELECT value.price AS p FROM t ORDER BY p",
+                "SELECT value.price FROM t ORDER BY 1",
+                "SELECT value.* FROM t ORDER BY ALL",
+                "SELECT rank() OVER (ORDER BY price) FROM (SELECT value.* FROM t)",
+                "SELECT 1 FROM t WHERE value.price > '100'",
+                "SUMMARIZE SELECT value.price FROM t",
+                "SELECT min(value.local) FROM t",
+                "SELECT 1 FROM t WHERE value.at > '2026-01-01 10:30'")) {
+            topics.query(sql);
+            assertThat(topics.warnings).as(sql).anyMatch(warning -> warning.contains(" is text"));
+        }
+        for (String sql : List.of(
+                "SELECT value.price::DOUBLE AS price FROM t ORDER BY price",
+                "SELECT value.price, count(*) FROM t GROUP BY ALL ORDER BY 2",
+                "SELECT arg_max(value.price, time), max(value.local::TIMESTAMPTZ) FROM t",
+                "SELECT value.local FROM t WHERE value.at >= '2026-01-01' ORDER BY value.at")) {
+            topics.query(sql);
+            assertThat(topics.warnings).as(sql).isEmpty();
+        }
+    }
+
+    @Test
+    void roundsTimesInTheTimeZoneAlsoWhenTheClocksGoBack() {
+        long midnightMs = Instant.parse("2025-10-25T22:00:00Z").toEpochMilli();
+        IntStream.range(0, 25).forEach(hour -> topics.add("t", 0, midnightMs + hour * 3_600_000L + 60_000, null, null));
+        topics.engine.execute("SET TimeZone = 'Europe/Berlin'");
+        Map.of(
+                        "date_trunc('hour', time)", "25",
+                        "date_trunc('day', time)", "1",
+                        "time_bucket(INTERVAL 1 HOUR, time)", "25",
+                        "time_bucket('6 hours', time)", "4",
+                        "time_bucket(INTERVAL 1 DAY, time)", "1")
+                .forEach((bucket, count) -> expect(
+                        "SELECT count(DISTINCT %1$s), min(%1$s) FROM t".formatted(bucket),
+                        count + ",2025-10-26T00:00:00+02:00"));
+        expect(
+                "SELECT date_trunc('month', DATE '2025-10-26'), date_trunc('hour', TIMESTAMP '2025-03-30 02:30:00'),"
+                        + " time_bucket(INTERVAL 1 DAY, min(time), 'UTC'), date_trunc('day', max(value.absent)) FROM t",
+                "2025-10-01T00:00:00,2025-03-30T02:00:00,2025-10-25T02:00:00+02:00,");
+        expect(
+                "SELECT date_trunc('day', max(time) OVER ()), date_trunc('day', INTERVAL 30 DAY), typeof(time_bucket('1 day', time::DATE)) FROM t LIMIT 1",
+                "2025-10-26T00:00:00+02:00,30 days,DATE");
+        expect("SELECT date_trunc('day', time) AS d, count(*) FROM t GROUP BY date_trunc('day', time)", "2025-10-26T00:00:00+02:00,25");
+        topics.engine.execute("SET TimeZone = 'Asia/Kolkata'");
+        expect("SELECT min(time_bucket(INTERVAL 1 HOUR, time)) FROM t", "2025-10-26T03:00:00+05:30");
+    }
+
+    @Test
     void namesOrCountsUndecodableRecords() {
         fill(3_000);
         topics.values("t", "{'n':'cut',", "plain text", "{'n':'\\ud800'}", "{'n':1} {'n':1}", "{'n':2}");
@@ -379,7 +450,7 @@ class TopicQueryTest {
         List<String> rows = new ArrayList<>();
         for (String value : List.of("{}", "{'n':2}", "{'n':1.25}")) {
             var batch = List.of(topics.add("t", 0, 0, null, utf8(value)));
-            run.runOnce(
+            run.runOnPart(
                     _ -> RecordSource.of(batch),
                     () -> ResultRows.of(topics.engine, query.relation()).json(rows::add));
         }

@@ -1,5 +1,6 @@
 package io.millrace.cli.group;
 
+import java.util.Optional;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
@@ -45,6 +46,7 @@ import picocli.CommandLine.Parameters;
 
             Examples:
               millrace group reset billing --from beginning
+              millrace group reset billing --from beginning --out-of-range
               millrace group reset billing --from-file offsets.csv
               millrace group reset billing --from 2h --topic orders --dry-run\
             """)
@@ -74,6 +76,14 @@ final class GroupResetCommand extends AdminCommand {
                     "Only this topic, or several separated by commas. Default: all topics that the group has read.")
     List<String> topics = List.of();
 
+    @Option(
+            names = "--out-of-range",
+            description = "Only the partitions whose offset is no longer in the topic, as after retention.")
+    boolean onlyOutOfRange;
+
+    @Option(names = "--create", description = "Create a consumer group if there is none with this id.")
+    boolean create;
+
     @Option(names = "--dry-run", description = "Only show the new offsets.")
     boolean dryRun;
 
@@ -89,10 +99,31 @@ final class GroupResetCommand extends AdminCommand {
         boolean isShareGroup = isShareGroup(admin);
         Map<TopicPartition, Long> offsets =
                 file == null ? offsetsAtStart(admin, isShareGroup) : withinLogs(admin, OffsetsFile.read(file));
-        if (!dryRun) {
-            reset(admin, isShareGroup, offsets);
+        Map<TopicPartition, String> metadata = onlyOutOfRange ? outOfRange(admin, isShareGroup, offsets.keySet()) : Map.of();
+        if (onlyOutOfRange) {
+            offsets.keySet().retainAll(metadata.keySet());
+        }
+        if (!dryRun && !offsets.isEmpty()) {
+            reset(admin, isShareGroup, offsets, metadata);
         }
         print(offsets);
+    }
+
+    /** Returns the metadata of each offset outside its log. It is kept, because a continuous query has the state of its windows there. */
+    private Map<TopicPartition, String> outOfRange(Admin admin, boolean isShareGroup, Set<TopicPartition> partitions) {
+        if (isShareGroup) {
+            throw CliException.usage("'" + group + "' is a share group, which passes deleted records by itself. Leave out --out-of-range.");
+        }
+        Map<TopicPartition, OffsetAndMetadata> committed =
+                await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
+        Map<TopicPartition, String> metadata = new HashMap<>();
+        new LogOffsets(admin, partitions).ranges().forEach((partition, log) -> {
+            OffsetAndMetadata at = committed.get(partition);
+            if (at != null && new StartPoint.Offset(at.offset()).offsetIn(log, -1) != at.offset()) {
+                metadata.put(partition, at.metadata());
+            }
+        });
+        return metadata;
     }
 
     private Map<TopicPartition, Long> offsetsAtStart(Admin admin, boolean isShareGroup) {
@@ -132,11 +163,13 @@ final class GroupResetCommand extends AdminCommand {
     }
 
     private boolean isShareGroup(Admin admin) {
-        GroupListing found = await(admin.listGroups().all()).stream()
+        Optional<GroupListing> found = await(admin.listGroups().all()).stream()
                 .filter(listing -> listing.groupId().equals(group))
-                .findFirst()
-                .orElseThrow(() -> CliException.groupNotFound(group));
-        return found.type().filter(GroupType.SHARE::equals).isPresent();
+                .findFirst();
+        if (found.isEmpty() && !create) {
+            throw CliException.groupNotFound(group);
+        }
+        return found.flatMap(GroupListing::type).filter(GroupType.SHARE::equals).isPresent();
     }
 
     private Collection<TopicPartition> partitionsRead(Admin admin, boolean isShareGroup) {
@@ -158,13 +191,13 @@ final class GroupResetCommand extends AdminCommand {
                 .toList();
     }
 
-    private void reset(Admin admin, boolean isShareGroup, Map<TopicPartition, Long> offsets) {
+    private void reset(Admin admin, boolean isShareGroup, Map<TopicPartition, Long> offsets, Map<TopicPartition, String> metadata) {
         try {
             if (isShareGroup) {
                 await(admin.alterShareGroupOffsets(group, offsets).all());
             } else {
                 Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-                offsets.forEach((partition, offset) -> committed.put(partition, new OffsetAndMetadata(offset)));
+                offsets.forEach((partition, offset) -> committed.put(partition, new OffsetAndMetadata(offset, metadata.getOrDefault(partition, ""))));
                 await(admin.alterConsumerGroupOffsets(group, committed).all());
             }
         } catch (GroupNotEmptyException | UnknownMemberIdException e) {
@@ -186,6 +219,10 @@ final class GroupResetCommand extends AdminCommand {
                                     "partition", entry.getKey().partition(),
                                     "offset", entry.getValue()))
                             .toList()));
+            return;
+        }
+        if (offsets.isEmpty()) {
+            print("Nothing has changed: no offset of group " + group + " is out of range.\n");
             return;
         }
         Table table = new Table("TOPIC", "PARTITION", "NEXT OFFSET");

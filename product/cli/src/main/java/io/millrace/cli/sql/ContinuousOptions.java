@@ -49,9 +49,16 @@ final class ContinuousOptions {
             description = "How long a window waits for a partition without new records. Default: ${DEFAULT-VALUE}.")
     String idle = "10s";
 
+    @Option(
+            names = "--dead-letters",
+            paramLabel = "TOPIC",
+            description = "With --into: write late and failing records to this topic, with the reason, and continue.")
+    @Nullable
+    String deadLetters;
+
     void validate(ParseResult given) {
         if (into == null) {
-            refuse(given, "requires --into TOPIC.", "--group", "--window");
+            refuse(given, "requires --into TOPIC.", "--group", "--window", "--dead-letters");
         } else if (group.isBlank()) {
             throw CliException.usage("--into requires --group GROUP, which stores how far the query has read.");
         } else {
@@ -90,13 +97,17 @@ final class ContinuousOptions {
             throw CliException.usage(
                     "The query would read its own output for ever. Give --into another topic than '" + input + "'.");
         }
+        if (input.equals(deadLetters) || Objects.equals(into, deadLetters)) {
+            throw CliException.usage("--dead-letters needs a topic of its own, but '" + deadLetters
+                    + "' is the input or the output of the query.");
+        }
         WindowRules rules = null;
         if (window != null) {
             long sizeMs = millis("--window", window, 1);
             long firstStartMs = from instanceof StartPoint.Time(long ms) ? Math.max(0, ms - ms % sizeMs) : 0;
             rules = new WindowRules(sizeMs, millis("--grace", grace, 0), millis("--idle", idle, 1), firstStartMs);
         }
-        return new Pipeline(input, Objects.requireNonNull(into), group, query.text(), rules);
+        return new Pipeline(input, Objects.requireNonNull(into), group, query.text(), rules, deadLetters);
     }
 
     private static long millis(String option, String text, int min) {

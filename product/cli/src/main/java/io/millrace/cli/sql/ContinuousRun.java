@@ -1,5 +1,10 @@
 package io.millrace.cli.sql;
 
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.Instant;
+import org.jspecify.annotations.Nullable;
+import io.millrace.sql.continuous.WindowRules;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
@@ -21,8 +26,10 @@ import org.apache.kafka.clients.admin.Admin;
 
 /** Runs a continuous query until Ctrl-C. */
 record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecoding decoding, PrintWriter err) {
+    private static final long HOUR_MS = 3_600_000;
+
     /** Closes the engine, because after Ctrl-C the process ends with this method. */
-    int run(boolean hasExplicitStart) {
+    int run() {
         StartPoint from = PointOption.parse("--from", options.range.from);
         Pipeline pipeline = options.continuous.pipeline(query, from);
         StartPoint start = from instanceof StartPoint.Time && pipeline.windows() != null
@@ -32,6 +39,7 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
                 engine,
                 decoding,
                 options.skipUndecodable,
+pipeline.deadLetters() != null,
                 options.limits.temporaryDirectory(),
                 new Notices(this::tell));
         ClientOptions client = options.client;
@@ -46,12 +54,11 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
                     query,
                     evaluation,
                     clients,
-                    new ContinuousQuery.Start(
-                            partitions -> PointOption.startOffsets(clients.consumer(), partitions, start, search),
-                            hasExplicitStart));
+                    partitions -> PointOption.startOffsets(clients.consumer(), partitions, start, search));
             if (clients.consumer().partitionsFor(pipeline.input()).isEmpty()) {
                 throw CliException.topicNotFound(pipeline.input());
             }
+            warnOfUtcWindows(pipeline.windows());
             signal.onSignal(running::stop);
             running.run();
             exitCode = ExitCode.DONE;
@@ -59,6 +66,15 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
             signal.finished(exitCode);
         }
         return exitCode;
+    }
+
+    /** Windows start in UTC, while functions of {@code time} use the time zone. */
+    private void warnOfUtcWindows(@Nullable WindowRules rules) {
+        ZoneOffset offset = ZoneId.systemDefault().getRules().getOffset(Instant.now());
+        if (rules != null && offset.getTotalSeconds() * 1000L % rules.sizeMs() != 0 && rules.sizeMs() % HOUR_MS == 0) {
+            tell("Windows are aligned to UTC, not to the hours and days of this machine (" + offset
+                    + "). For local days, use a shorter --window, and add up its rows by time::DATE.");
+        }
     }
 
     private void tell(String message) {

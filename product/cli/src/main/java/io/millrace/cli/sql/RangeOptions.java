@@ -32,7 +32,7 @@ final class RangeOptions {
             names = {"-f", "--from"},
             paramLabel = "START",
             description =
-                    "Where to start in each topic, as for consume: 1h, 2026-01-31, 42 or -10. Tables of latest records start at the beginning.")
+                    "Where to start in each topic, as for consume: 1h, 2026-01-31, 42 or -10. Tables of latest records start at the beginning. With --into, only for the first start.")
     String from = "beginning";
 
     @Option(

@@ -112,13 +112,12 @@ public final class SqlCommand extends CliCommand {
                     .forEach(warning -> err().println("millrace: " + Table.printable(warning)));
             var decoding = new RecordDecoding(new SchemaCache(connection.client()), keyDecoder, valueDecoder);
             if (continuous.into != null) {
-                return new ContinuousRun(this, engine, query, decoding, err())
-                        .run(commandLine().getParseResult().hasMatchedOption("--from"));
+                return new ContinuousRun(this, engine, query, decoding, err()).run();
             }
             return new QueryRun(this, engine, query, decoding, out(), err()).run();
         } catch (QueryException e) {
             throw new CliException(
-                    e.kind() == QueryException.Kind.INVALID ? ExitCode.USAGE : ExitCode.FAILED,
+                    e.isMistake() ? ExitCode.USAGE : ExitCode.FAILED,
                     RegistryFailures.sentence(e.getMessage()),
                     e);
         } catch (UncheckedIOException e) {

@@ -11,7 +11,6 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApplicationRecoverableException;
 import org.apache.kafka.common.errors.FencedInstanceIdException;
-import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
 import org.apache.kafka.common.errors.InvalidTimestampException;
 import org.apache.kafka.common.errors.InvalidTxnStateException;
 import org.apache.kafka.common.errors.OutOfOrderSequenceException;
@@ -40,16 +39,14 @@ final class ClientFailures {
         String advice = switch (cause) {
             case OffsetOutOfRangeException lost ->
                 "The group's offsets " + lost.offsetOutOfRangePartitions() + " are not in the topic any more,"
-                        + " so results would be missing. To continue without these records, move those partitions with: millrace group reset "
-                        + pipeline.group();
-            case InconsistentGroupProtocolException _ ->
-                "The group '" + pipeline.group()
-                        + "' has members of another kind. Choose another --group for this query.";
+                        + " so results would be missing. To continue without these records, move only those partitions with: millrace group reset "
+                        + pipeline.group() + " --out-of-range --from beginning";
             case TransactionalIdAuthorizationException _ ->
                 "Not authorized: the query needs Write on the transactional ids with the prefix "
                         + pipeline.transactionalIdPrefix() + ". See: millrace acl add --help";
             case InvalidRecordException _, RecordTooLargeException _, InvalidTimestampException _ ->
-                "The topic '" + pipeline.output() + "' rejects a row (" + cause.getMessage()
+                "The topic '" + pipeline.output() + (pipeline.deadLetters() == null ? "" : "' or '" + pipeline.deadLetters())
+                        + "' rejects a row (" + cause.getMessage()
                         + "). Change the query or the topic's configuration, and start it again with the same --group.";
             default -> null;
         };

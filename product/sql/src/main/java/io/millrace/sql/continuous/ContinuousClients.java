@@ -1,5 +1,8 @@
 package io.millrace.sql.continuous;
 
+import java.util.List;
+import io.millrace.sql.continuous.assign.SharedPartitionsAssignor;
+import io.millrace.sql.continuous.assign.SingleOwnerAssignor;
 import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.util.HashMap;
@@ -12,7 +15,6 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -42,7 +44,8 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
                 ConsumerConfig.GROUP_PROTOCOL_CONFIG,
                 "classic",
                 ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG,
-                (pipeline.windows() == null ? RangeAssignor.class : SingleOwnerAssignor.class).getName(),
+                (pipeline.windows() == null ? SharedPartitionsAssignor.class : SingleOwnerAssignor.class).getName(),
+SharedPartitionsAssignor.QUERY_CONFIG, pipeline.queryHash(),
                 ConsumerConfig.ISOLATION_LEVEL_CONFIG,
                 "read_committed",
                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,
@@ -55,6 +58,16 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
                 admin,
                 new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer()),
                 properties);
+    }
+
+    /** Creates a consumer outside the group. */
+    Consumer<byte[], byte[]> reader() {
+        Map<String, Object> config = new HashMap<>(properties);
+        config.keySet().removeAll(List.of(ConsumerConfig.GROUP_ID_CONFIG, ConsumerConfig.GROUP_INSTANCE_ID_CONFIG));
+        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+        config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "none");
+        config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
+        return new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     }
 
     Producer<byte[], byte[]> producer(String transactionalId) {

@@ -1,18 +1,19 @@
 package io.millrace.sql.continuous;
 
+import io.millrace.sql.QueryException;
+import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
+import org.apache.kafka.common.errors.InterruptException;
 import com.google.common.collect.Maps;
 import io.millrace.sql.Query;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.TransactionDescription;
 import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.clients.consumer.Consumer;
@@ -29,36 +30,38 @@ public final class ContinuousQuery {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-    /**
-     * The place where a group without offsets starts.
-     *
-     * @param isExplicit false if it is the default
-     */
-    public record Start(Function<Collection<TopicPartition>, Map<TopicPartition, Long>> offsets, boolean isExplicit) {}
-
     private final Pipeline pipeline;
     private final ContinuousClients clients;
     private final Consumer<byte[], byte[]> consumer;
-    private final Start start;
+    private final Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from;
+    private final GroupStart start;
+    private final OutputTopic.Rows rows;
     private final Notices notices;
     private final Function<Map<Integer, QueryCheckpoint>, Stage> stages;
     private boolean reassigned;
+    private boolean isAwaitingOtherQuery;
     private volatile boolean stopped;
 
-    /** @throws QueryException if the query cannot run continuously */
+    /**
+     * @param from gives the offsets of the group's first start
+     * @throws QueryException if the query cannot run continuously
+     */
     public ContinuousQuery(
-            Pipeline pipeline, Query query, Evaluation evaluation, ContinuousClients clients, Start start) {
+            Pipeline pipeline, Query query, Evaluation evaluation, ContinuousClients clients, Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from) {
         this.pipeline = pipeline;
         this.clients = clients;
         this.consumer = clients.consumer();
-        this.start = start;
+        this.from = from;
+        this.start = new GroupStart(pipeline, clients, evaluation.notices());
         this.notices = evaluation.notices();
         WindowRules rules = pipeline.windows();
         if (rules == null) {
             var evaluator = new RecordEvaluator(evaluation, query);
-            stages = _ -> new RecordStage(evaluator);
+            rows = evaluator.rows();
+            stages = starts -> new RecordStage(evaluator, starts);
         } else {
             var evaluator = new WindowEvaluator(evaluation, query);
+            rows = OutputTopic.Rows.OF_WINDOWS;
             stages = starts -> new WindowStage(rules, evaluation, evaluator, clients, starts);
         }
     }
@@ -69,7 +72,11 @@ public final class ContinuousQuery {
     }
 
     public void run() {
-        OutputTopic.prepare(clients, pipeline, start.isExplicit());
+        boolean isFirst = start.isFirst();
+        OutputTopic.prepare(clients, pipeline, rows, notices);
+        if (isFirst) {
+            start.commitFirst(from);
+        }
         consumer.subscribe(List.of(pipeline.input()), new Assignments());
         Duration pause = POLL_TIMEOUT;
         try {
@@ -83,6 +90,8 @@ public final class ContinuousQuery {
                     if (!consumer.assignment().isEmpty()) {
                         work(consumer.assignment());
                     }
+                } catch (InconsistentGroupProtocolException e) {
+                    awaitOtherQuery(e);
                 } catch (KafkaException | IllegalStateException | UncheckedIOException e) {
                     String reason = ClientFailures.requireTemporary(e, pipeline);
                     notices.add(Notices.Kind.RETRY, () -> "Continuing from the last commit after a failure: " + reason);
@@ -95,6 +104,21 @@ public final class ContinuousQuery {
         }
     }
 
+    /** The coordinator refuses this process while the group has members with another query. They would share the partitions. */
+    private void awaitOtherQuery(InconsistentGroupProtocolException refusal) {
+        if (!isAwaitingOtherQuery && !new GroupCheckpoints(pipeline, clients.offsets(pipeline.group())).hasState()) {
+            throw QueryException.failed(pipeline.foreignMembers(), refusal);
+        }
+        isAwaitingOtherQuery = true;
+        notices.role("Waiting: the group '" + pipeline.group() + "' runs another query, or an older version of Millrace,"
+                + " which still writes all rows. This process takes over when you have stopped those processes.");
+        try {
+            Thread.sleep(RETRY_PAUSE);
+        } catch (InterruptedException e) {
+            throw new InterruptException(e);
+        }
+    }
+
     private void work(Set<TopicPartition> assigned) {
         reassigned = false;
         List<Integer> indexes =
@@ -102,19 +126,16 @@ public final class ContinuousQuery {
         var retention = new RetentionWarning(
                 pipeline.output(), () -> OutputTopic.retentionMs(clients, pipeline.output()), notices);
         try (var output = new TransactionalOutput(
-                clients.producer(pipeline.transactionalId(indexes.getFirst())), pipeline.output(), retention)) {
+                clients.producer(pipeline.transactionalId(indexes.getFirst())), pipeline, retention, notices)) {
             output.open();
             Map<TopicPartition, OffsetAndMetadata> committed =
                     stableOffsets(assigned, indexes.subList(1, indexes.size()));
-            var group = new GroupCheckpoints(
-                    pipeline,
-                    clients.offsets(pipeline.group()),
-                    consumer.partitionsFor(pipeline.input()).size());
+            var group = new GroupCheckpoints(pipeline, clients.offsets(pipeline.group()));
             if (group.queryChanged()) {
                 notices.once("The group has run another query before. This one continues at its offsets.");
             }
-            Map<Integer, QueryCheckpoint> starts = starts(assigned, committed, group);
-            output.commit(group.encode(starts), consumer.groupMetadata()); // a restart must not evaluate --from again
+            Map<Integer, QueryCheckpoint> starts = start.resume(assigned, committed, group);
+            output.commit(group.encode(starts), consumer.groupMetadata()); // fails if the partitions have moved on
             starts.forEach((partition, at) -> consumer.seek(pipeline.partition(partition), at.offset()));
             consumer.resume(assigned);
             notices.role("Reading " + assigned.size() + " partition(s) of '" + pipeline.input() + "' into '"
@@ -133,7 +154,8 @@ public final class ContinuousQuery {
             }
             stage.add(records);
             if (stage.isDue()) {
-                output.commit(group.encode(stage.write(output)), consumer.groupMetadata());
+                Map<Integer, QueryCheckpoint> reached = stage.write(output, output::send);
+                output.commit(group.encode(reached), consumer.groupMetadata());
             }
             notices.tellDue();
         }
@@ -161,23 +183,6 @@ public final class ContinuousQuery {
         } catch (TransactionalIdNotFoundException neverUsed) {
             return false;
         }
-    }
-
-    private Map<Integer, QueryCheckpoint> starts(
-            Set<TopicPartition> assigned, Map<TopicPartition, OffsetAndMetadata> committed, GroupCheckpoints group) {
-        Map<Integer, QueryCheckpoint> starts = new HashMap<>();
-        committed.forEach((partition, offset) -> starts.put(partition.partition(), group.decode(offset)));
-        long firstWindowMs =
-                pipeline.windows() != null && group.isNew() ? pipeline.windows().firstStartMs() : 0;
-        assigned.stream()
-                .filter(partition -> !committed.containsKey(partition))
-                .collect(Collectors.groupingBy(partition -> group.wasAdded(partition.partition())))
-                .forEach((wasAdded, partitions) -> (wasAdded
-                                ? consumer.beginningOffsets(partitions)
-                                : start.offsets().apply(partitions))
-                        .forEach((partition, offset) -> starts.put(
-                                partition.partition(), new QueryCheckpoint(offset, 0, firstWindowMs, offset, 0))));
-        return starts;
     }
 
     private final class Assignments implements ConsumerRebalanceListener {

@@ -6,17 +6,17 @@ import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.TopicQuery;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 
-/** The engine and the settings with which both kinds of continuous query run. */
+/**
+ * The engine and the settings with which both kinds of continuous query run.
+ *
+ * @param hasDeadLetters a record for which the query fails becomes a dead letter, also an undecodable one
+ */
 public record Evaluation(
-        Engine engine, RecordDecoding decoding, boolean skipsUndecodable, Path temporaryDirectory, Notices notices) {
-    private static final Pattern MISTAKE_OF_TYPES =
-            Pattern.compile("Binder Error: (?!Referenced|.*GROUP BY)|.* must be a STRUCT");
-
+        Engine engine, RecordDecoding decoding, boolean skipsUndecodable, boolean hasDeadLetters, Path temporaryDirectory, Notices notices) {
     TopicQuery prepare(Query query) {
         engine.execute("SET threads = 1"); // the order of rows and the rounding of sums are then the same in every run
-        return new TopicQuery(engine, query, decoding, skipsUndecodable);
+        return new TopicQuery(engine, query, decoding, skipsUndecodable && !hasDeadLetters);
     }
 
     /** Runs the query without records, and reports the mistakes that no record can change. */
@@ -24,10 +24,15 @@ public record Evaluation(
         try {
             withoutRecords.run();
         } catch (QueryException e) {
-            if (!MISTAKE_OF_TYPES.matcher(String.valueOf(e.getMessage())).lookingAt()) {
+            if (e.kind() != QueryException.Kind.MISTYPED) {
                 throw e;
             }
         }
+    }
+
+    /** A lack of memory, or a missing file, is not the fault of a record. */
+    boolean makesDeadLetter(QueryException failure) {
+        return hasDeadLetters && failure.dependsOnRecords();
     }
 
     static QueryException failedAt(String place, QueryException cause) {
@@ -36,7 +41,8 @@ public record Evaluation(
                 : QueryException.failed(
                         "The query fails at " + place + ". "
                                 + String.valueOf(cause.getMessage()).replaceFirst("[.\\s]+$", "")
-                                + ". Correct it, for example with TRY_CAST, and start it again with the same --group.",
+                                + (cause.dependsOnRecords() ? ". Correct it, for example with TRY_CAST, or add --dead-letters TOPIC. Then start" : ". Start")
+                                + " it again with the same --group.",
                         cause);
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.sql.continuous;
 
+import io.millrace.sql.continuous.chain.UpstreamQuery;
+import org.jspecify.annotations.Nullable;
 import io.millrace.sql.QueryException;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,39 +12,38 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Stores checkpoints in the metadata of committed offsets, as in {@code millrace-sql/1 into=counts window=60000 query=1f0c22ab partitions=3
- * offset=7 time=0 written=0 counted=9 dropped=0}. An offset without its own metadata was reset by a user.
+ * Stores checkpoints in the metadata of committed offsets, as in {@code millrace-sql/1 into=counts window=60000 query=1f0c22ab partitions=0
+ * offset=7 time=0 written=0 counted=9 dropped=0}. An offset without its own metadata was reset by a user. Only version 1.0 reads
+ * {@code partitions}: it applies {@code --from} to so many.
  */
 final class GroupCheckpoints {
     private static final String PREFIX = "millrace-sql/";
     private static final Pattern FORMAT = Pattern.compile(PREFIX
-            + "1 into=(?<into>\\S+) window=(?<window>\\d+) query=(?<query>\\w+) partitions=(?<partitions>\\d+) offset=(?<offset>\\d+)"
-            + " time=(?<time>\\d+) written=(?<written>\\d+) counted=(?<counted>\\d+) dropped=(?<dropped>\\d+)");
+            + "1 into=(?<into>\\S+) window=(?<window>\\d{1,18}) query=(?<query>\\w+) partitions=\\d+ offset=(?<offset>\\d{1,18})"
+            + " time=(?<time>\\d{1,18}) written=(?<written>\\d{1,18}) counted=(?<counted>\\d{1,18}) dropped=(?<dropped>\\d{1,18})");
 
     private final Pipeline pipeline;
     private final long windowMs;
     private final String queryHash;
     private final boolean isNew;
-    private int firstPartitions;
+    private boolean hasState;
     private boolean queryChanged;
 
     /**
      * @param committed all offsets of the group
-     * @param partitions the number that the input has now
      * @throws QueryException if the group belongs to another pipeline
      */
-    GroupCheckpoints(Pipeline pipeline, Map<TopicPartition, OffsetAndMetadata> committed, int partitions) {
+    GroupCheckpoints(Pipeline pipeline, Map<TopicPartition, OffsetAndMetadata> committed) {
         this.pipeline = pipeline;
         this.windowMs = pipeline.windows() == null ? 0 : pipeline.windows().sizeMs();
-        this.queryHash = Integer.toHexString(pipeline.sql().hashCode());
+        this.queryHash = pipeline.queryHash();
         this.isNew = committed.isEmpty();
-        this.firstPartitions = partitions;
         committed.forEach((partition, offset) -> {
             if (!partition.topic().equals(pipeline.input())) {
                 throw conflict("reads the topic '" + partition.topic() + "'");
             }
             fields(offset).ifPresent(fields -> {
-                firstPartitions = Math.min(firstPartitions, Integer.parseInt(fields.group("partitions")));
+                hasState = true;
                 queryChanged |= !fields.group("query").equals(queryHash);
             });
         });
@@ -56,9 +57,43 @@ final class GroupCheckpoints {
         return queryChanged;
     }
 
-    /** A partition that was added after the group's first start is read from its beginning, whatever {@code --from} says. */
-    boolean wasAdded(int partition) {
-        return partition >= firstPartitions;
+    /** Returns false if no offset has its checkpoint, as after a reset of the whole group. */
+    boolean hasState() {
+        return hasState;
+    }
+
+    /**
+     * Describes the query of any group. The result is empty for a group of another kind.
+     *
+     * @param known an earlier description, which outlasts a reset of the group
+     */
+    static Optional<UpstreamQuery> describe(
+            String group, Map<TopicPartition, OffsetAndMetadata> committed, @Nullable UpstreamQuery known) {
+        Map<Integer, Long> offsets = new HashMap<>();
+        Map<Integer, Long> timesMs = new HashMap<>();
+        String input = "";
+        String output = known == null ? null : known.output();
+        long sizeMs = known == null ? 0 : known.windowMs();
+        long writtenUntilMs = 0;
+        for (var each : committed.entrySet()) {
+            input = each.getKey().topic();
+            offsets.put(each.getKey().partition(), each.getValue().offset());
+            Matcher fields = FORMAT.matcher(each.getValue().metadata());
+            if (fields.matches() && isCurrent(fields, each.getValue())) {
+                output = fields.group("into");
+                sizeMs = number(fields, "window");
+                writtenUntilMs = Math.max(writtenUntilMs, number(fields, "written"));
+                timesMs.put(each.getKey().partition(), number(fields, "time"));
+            }
+        }
+        return output == null || offsets.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new UpstreamQuery(group, input, output, sizeMs, writtenUntilMs, offsets, timesMs));
+    }
+
+    /** A checkpoint remains valid if its offset was moved forward past deleted records. */
+    private static boolean isCurrent(Matcher fields, OffsetAndMetadata committed) {
+        return number(fields, "offset") <= committed.offset();
     }
 
     QueryCheckpoint decode(OffsetAndMetadata committed) {
@@ -79,8 +114,7 @@ final class GroupCheckpoints {
                 new OffsetAndMetadata(
                         at.offset(),
                         PREFIX + "1 into=" + pipeline.output() + " window=" + windowMs + " query=" + queryHash
-                                + " partitions=" + firstPartitions
-                                + " offset=" + at.offset() + " time=" + at.timeMs() + " written=" + at.writtenUntilMs()
+                                + " partitions=0 offset=" + at.offset() + " time=" + at.timeMs() + " written=" + at.writtenUntilMs()
                                 + " counted=" + at.countedUntil() + " dropped=" + at.dropped())));
         return offsets;
     }
@@ -93,7 +127,7 @@ final class GroupCheckpoints {
         if (!fields.matches()) {
             throw conflict("was used by a newer version of this command");
         }
-        if (number(fields, "offset") != committed.offset()) {
+        if (!isCurrent(fields, committed)) {
             return Optional.empty();
         }
         if (!fields.group("into").equals(pipeline.output())) {

@@ -18,7 +18,9 @@ public final class Notices {
     enum Kind {
         RETRY,
         UNREACHABLE,
+        UPSTREAM,
         DROPPED,
+        DEAD_LETTERS,
         SKIPPED
     }
 
@@ -29,6 +31,7 @@ public final class Notices {
     private final Set<String> missingFields = new HashSet<>();
     private String role = "";
     private long skipped;
+    private long deadLetters;
 
     public Notices(Consumer<String> user) {
         this.user = user;
@@ -67,6 +70,14 @@ public final class Notices {
                     + " Skipped by this process so far: " + skipped + '.';
             add(Kind.SKIPPED, () -> message);
         }
+    }
+
+    /** Counts the dead letters of a committed transaction. */
+    void deadLetters(long count, DeadLetter last) {
+        deadLetters += count;
+        String message = "Dead letters of this process so far: " + deadLetters + ". The last is offset "
+                + last.source().offset() + " of partition " + last.source().partition() + ": " + last.cause().message();
+        add(Kind.DEAD_LETTERS, () -> message);
     }
 
     void tellDue() {

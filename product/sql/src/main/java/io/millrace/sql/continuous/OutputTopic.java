@@ -1,20 +1,31 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.sql.QueryException;
+import java.util.HashMap;
+import java.util.stream.Stream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
 
-/** Prepares the topic into which a continuous query writes. */
+/** Prepares the topics into which a continuous query writes. */
 final class OutputTopic {
     private static final long DEFAULT_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
+
+    /** Kafka's default. */
+    private static final long DEFAULT_MESSAGE_BYTES = 1_048_588;
+
+    /** The relation of a query's rows to its records. */
+    enum Rows {
+        /** A record gives at most one row, which has its key. So compaction keeps the same records in both topics. */
+        WITH_SAME_KEYS,
+        OF_RECORDS,
+        OF_WINDOWS
+    }
 
     private OutputTopic() {}
 
@@ -22,8 +33,8 @@ final class OutputTopic {
     static long retentionMs(ContinuousClients clients, String topic) {
         return config(clients, topic)
                 .map(config -> {
-                    boolean expires = config.get("cleanup.policy").value().contains("delete")
-                            && config.get("message.timestamp.type").value().equals("CreateTime");
+                    boolean expires = deletes(config)
+ && config.get("message.timestamp.type").value().equals("CreateTime");
                     return expires ? retentionMs(config) : -1;
                 })
                 .orElse(DEFAULT_RETENTION_MS);
@@ -44,39 +55,74 @@ final class OutputTopic {
         }
     }
 
-    /**
-     * Creates a missing topic with the input's number of partitions. It also gets a long retention of the input, because rows keep their times.
-     *
-     * @param hasExplicitStart the user has said where a group without offsets starts
-     */
-    static void prepare(ContinuousClients clients, Pipeline pipeline, boolean hasExplicitStart) {
-        int inputPartitions = clients.consumer().partitionsFor(pipeline.input()).size();
-        List<TopicPartition> partitions = clients.consumer().partitionsFor(pipeline.output()).stream()
-                .map(partition -> new TopicPartition(partition.topic(), partition.partition()))
-                .toList();
-        // A query commits offsets before its first row. So in this order, a process that has just started causes no
-        // false alarm.
-        boolean hasRecords = !hasExplicitStart
-                && clients.consumer().endOffsets(partitions).values().stream().anyMatch(end -> end > 0);
-        GroupCheckpoints group = new GroupCheckpoints(pipeline, clients.offsets(pipeline.group()), inputPartitions);
-        if (hasRecords && group.isNew()) {
-            throw QueryException.invalid(
-                    "The topic '" + pipeline.output() + "' has records, but the group '" + pipeline.group()
-                            + "' has no offsets. If they have expired, the query would write its results again."
-                            + " Say where to start: --from beginning, --from end or a time.");
+    /** Creates the missing topics. They keep records as long as the input does, because rows keep their times. */
+    static void prepare(ContinuousClients clients, Pipeline pipeline, Rows rows, Notices notices) {
+        Optional<Config> input = config(clients, pipeline.input());
+        int partitions = clients.consumer().partitionsFor(pipeline.input()).size();
+        if (!create(clients, pipeline.output(), partitions, input.map(config -> outputConfig(config, rows)))
+                && rows != Rows.OF_WINDOWS
+                && input.filter(config -> !deletes(config)).isPresent()
+                && config(clients, pipeline.output())
+                        .filter(config -> deletes(config) && retentionMs(config) >= 0)
+                        .isPresent()) {
+            notices.once("The topic '" + pipeline.input() + "' keeps its keys for ever, but '" + pipeline.output()
+                    + "' deletes old rows. To keep them, run: millrace config set "
+                    + (rows == Rows.WITH_SAME_KEYS ? "cleanup.policy=compact" : "retention.ms=-1") + " --topic "
+                    + pipeline.output());
         }
-        if (partitions.isEmpty()) {
-            var topic = new NewTopic(pipeline.output(), Optional.of(inputPartitions), Optional.empty());
-            config(clients, pipeline.input())
-                    .map(OutputTopic::retentionMs)
-                    .filter(ms -> ms < 0 || ms > DEFAULT_RETENTION_MS)
-                    .ifPresent(ms -> topic.configs(Map.of("retention.ms", ms.toString())));
-            try {
-                ContinuousClients.await(
-                        clients.admin().createTopics(List.of(topic)).all());
-            } catch (TopicExistsException byAnotherProcess) {
-                return;
-            }
+        if (pipeline.deadLetters() != null) {
+            create(clients, pipeline.deadLetters(), 1, input.map(OutputTopic::deadLetterConfig));
+        }
+    }
+
+    private static boolean deletes(Config config) {
+        return config.get("cleanup.policy").value().contains("delete");
+    }
+
+    private static Map<String, String> outputConfig(Config input, Rows rows) {
+        Map<String, String> config = new HashMap<>();
+        String policy = input.get("cleanup.policy").value();
+        if (rows == Rows.WITH_SAME_KEYS && policy.contains("compact")) {
+            config.put("cleanup.policy", policy);
+            Stream.of("delete.retention.ms", "min.compaction.lag.ms")
+                    .forEach(key -> config.put(key, input.get(key).value()));
+        }
+        long retentionMs = deletes(input) ? retentionMs(input) : -1;
+        if (retentionMs < 0 || retentionMs > DEFAULT_RETENTION_MS) {
+            config.put("retention.ms", String.valueOf(retentionMs));
+        }
+        if (messageBytes(input) > DEFAULT_MESSAGE_BYTES) {
+            config.put("max.message.bytes", String.valueOf(messageBytes(input)));
+        }
+        return config;
+    }
+
+    /** A letter is the only copy of its record once the input has deleted that, so compaction must not remove it. */
+    private static Map<String, String> deadLetterConfig(Config input) {
+        Map<String, String> config = outputConfig(input, Rows.OF_RECORDS);
+        config.put("cleanup.policy", "delete");
+        config.put(
+                "max.message.bytes",
+                String.valueOf(Math.min(Integer.MAX_VALUE, messageBytes(input) + DeadLetter.HEADER_BYTES_MAX)));
+        return config;
+    }
+
+    private static long messageBytes(Config config) {
+        return Long.parseLong(config.get("max.message.bytes").value());
+    }
+
+    /** Returns false if the topic exists. */
+    private static boolean create(
+            ContinuousClients clients, String name, int partitions, Optional<Map<String, String>> config) {
+        if (!clients.consumer().partitionsFor(name).isEmpty()) {
+            return false;
+        }
+        var topic = new NewTopic(name, Optional.of(partitions), Optional.empty()).configs(config.orElse(Map.of()));
+        try {
+            ContinuousClients.await(clients.admin().createTopics(List.of(topic)).all());
+            return true;
+        } catch (TopicExistsException byAnotherProcess) {
+            return false;
         }
     }
 }

@@ -1,7 +1,8 @@
 package io.millrace.sql.continuous;
 
 /**
- * The state from which a query continues in one partition. A query without windows needs only the offset.
+ * The state from which a query continues in one partition. A query without windows needs only the offset, and keeps the time for queries
+ * that read its output.
  *
  * @param offset the first record whose result is not written yet
  * @param timeMs the time of the partition before that record

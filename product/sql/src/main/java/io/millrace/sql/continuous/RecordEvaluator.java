@@ -1,5 +1,9 @@
 package io.millrace.sql.continuous;
 
+import java.util.Objects;
+import io.millrace.sql.edit.UnchangedFields;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.sql.DecodedRecord;
 import io.millrace.sql.Query;
@@ -32,19 +36,22 @@ final class RecordEvaluator {
     private static final Comparator<Row> LOG_ORDER =
             Comparator.comparingInt(Row::partition).thenComparingLong(Row::offset);
 
+    /** @param before the part of the input for each of the plan's edits. Null unless it is nested */
     private record Row(
             int partition,
             long offset,
             @Nullable String key,
             @Nullable String headers,
-            @Nullable String value) {
+            @Nullable String value,
+            List<@Nullable String> before) {
         static Row of(List<@Nullable String> cells, RecordPlan plan) {
             return new Row(
                     Integer.parseInt(String.valueOf(cells.get(0))),
                     Long.parseLong(String.valueOf(cells.get(1))),
                     cells.get(2),
                     cells.get(3),
-                    plan.withoutPlaceholders(cells.get(4)));
+                    plan.withoutPlaceholders(cells.getLast()),
+ cells.subList(4, cells.size() - 1));
         }
     }
 
@@ -53,6 +60,7 @@ final class RecordEvaluator {
     private final TableUse table;
     private final TopicQuery query;
     private final Map<String, String> statementsByTypes = new HashMap<>();
+    private final Function<ConsumerRecord<byte[], byte[]>, @Nullable String> wholeValues;
     private boolean hasCheckedFields;
     private boolean hasWarnedOfTombstone;
 
@@ -61,13 +69,22 @@ final class RecordEvaluator {
         this.plan = RecordPlan.of(evaluation.engine(), original);
         this.table = plan.query().tables().getFirst();
         this.query = evaluation.prepare(plan.query());
+        this.wholeValues = RecordTypes.wholeValues(evaluation.decoding());
         evaluation.check(() -> evaluate(RecordTypes.UNDECODABLE, List.of()));
     }
 
-    void run(List<ConsumerRecord<byte[], byte[]>> records, RowSink output) {
+    OutputTopic.Rows rows() {
+        return plan.copied().contains(RowEncoding.KEY) && plan.hasOneRowPerRecord()
+                ? OutputTopic.Rows.WITH_SAME_KEYS
+                : OutputTopic.Rows.OF_RECORDS;
+    }
+
+    /** Sends nothing before all records are evaluated, because the transaction could time out meanwhile. */
+    void run(List<ConsumerRecord<byte[], byte[]>> records, RowSink output, Consumer<DeadLetter> deadLetters) {
         List<Row> rows = new ArrayList<>();
+        List<DeadLetter> failed = new ArrayList<>();
         var groups = RecordTypes.group(table, evaluation.decoding(), records);
-        groups.forEach((type, alike) -> rows.addAll(evaluateOrBlame(type, alike)));
+        groups.forEach((type, alike) -> rows.addAll(evaluateOrBlame(type, alike, failed)));
         groups.remove(RecordTypes.UNDECODABLE);
         if (!hasCheckedFields
                 && groups.values().stream().flatMap(List::stream).anyMatch(entry -> entry.value() != null)) {
@@ -86,6 +103,8 @@ final class RecordEvaluator {
             }
             send(row, sources.get(next), output);
         }
+        failed.sort(Comparator.comparingLong(letter -> letter.source().offset()));
+        failed.forEach(deadLetters);
     }
 
     /** A misspelled name would otherwise filter out all records, or leave a field unmasked, without notice. */
@@ -116,8 +135,22 @@ final class RecordEvaluator {
                 source.partition(),
                 source.timestamp(),
                 plan.copied().contains(RowEncoding.KEY) ? source.key() : RowEncoding.bytes(row.key()),
-                copiesValue ? source.value() : RowEncoding.bytes(row.value()),
+                copiesValue ? source.value() : RowEncoding.bytes(value(row, source)),
                 headers(row, source));
+    }
+
+    private @Nullable String value(Row row, ConsumerRecord<byte[], byte[]> source) {
+        String value = row.value();
+        boolean hasEdits = row.before().stream().anyMatch(Objects::nonNull);
+        String original = hasEdits ? wholeValues.apply(source) : null;
+        if (value == null || original == null) {
+            return value;
+        }
+        for (int i = 0; i < plan.edits().size(); i++) {
+            String before = plan.withoutPlaceholders(row.before().get(i));
+            value = before == null ? value : UnchangedFields.restore(plan.edits().get(i), value, before, original);
+        }
+        return value;
     }
 
     /** A header with a schema id belongs to the bytes of its key or value, so it is copied exactly if they are. */
@@ -141,19 +174,24 @@ final class RecordEvaluator {
         return RowEncoding.HEADERS;
     }
 
-    /** After a failure, halves the records until it finds the one that causes it. */
-    private List<Row> evaluateOrBlame(String types, List<ConsumerRecord<byte[], byte[]>> records) {
+    /** After a failure, halves the records until it finds those that cause it. A mistake of types holds for all of them. */
+    private List<Row> evaluateOrBlame(String types, List<ConsumerRecord<byte[], byte[]>> records, List<DeadLetter> failed) {
         try {
             return evaluate(types, records);
         } catch (QueryException e) {
-            if (records.size() == 1 || e.kind() == QueryException.Kind.UNDECODABLE) {
+            boolean isKnown = records.size() == 1 || e.isMistake();
+            if (isKnown && evaluation.makesDeadLetter(e)) {
+                records.forEach(entry -> failed.add(new DeadLetter(entry, DeadLetter.Cause.of(e))));
+                return new ArrayList<>();
+            }
+            if (isKnown) {
                 throw Evaluation.failedAt(
                         "offset " + records.getFirst().offset() + " of partition "
                                 + records.getFirst().partition(),
                         e);
             }
-            List<Row> rows = evaluateOrBlame(types, records.subList(0, records.size() / 2));
-            rows.addAll(evaluateOrBlame(types, records.subList(records.size() / 2, records.size())));
+            List<Row> rows = evaluateOrBlame(types, records.subList(0, records.size() / 2), failed);
+            rows.addAll(evaluateOrBlame(types, records.subList(records.size() / 2, records.size()), failed));
             return rows;
         }
     }
@@ -168,7 +206,7 @@ final class RecordEvaluator {
             List<List<String>> missing = plan.impliedFields().stream()
                     .filter(path -> !table.paths().contains(path))
                     .toList();
-            if (e.kind() != QueryException.Kind.INVALID || missing.isEmpty()) {
+            if (!e.isMistake() || missing.isEmpty()) {
                 throw e;
             }
             table.paths().addAll(missing);
@@ -191,9 +229,10 @@ final class RecordEvaluator {
         List<ConsumerRecord<byte[], byte[]>> visible =
                 new ArrayList<>(isUndecodable ? records : List.of(DecodedRecord.original(records.getFirst())));
         query.forgetTypes();
-        query.runOnce(_ -> RecordSource.of(visible), () -> {
+        query.runOnPart(_ -> RecordSource.of(visible), () -> {
             visible.addAll(records.subList(visible.size(), records.size()));
-            String statement = isUndecodable ? statement() : statementsByTypes.computeIfAbsent(types, _ -> statement());
+            String statement = statementsByTypes.computeIfAbsent(query.types(), _ -> statement());
+            rows.clear();
             evaluation.engine().rows(statement, cells -> rows.add(Row.of(cells, plan)));
         });
         query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
@@ -209,6 +248,12 @@ final class RecordEvaluator {
             cells.add(RowEncoding.take(fields, RecordPlan.PREFIX + name));
         }
         String value = RecordPlan.PREFIX + RowEncoding.VALUE;
+        boolean isText = fields.stream().anyMatch(field -> field.name().equals(value) && !field.isNested());
+        for (int i = 0; i < plan.edits().size(); i++) {
+            String name = RecordPlan.before(i);
+            boolean isNested = fields.stream().anyMatch(field -> field.name().equals(name) && field.isNested());
+            cells.add(isNested && !isText ? "coalesce(" + RowEncoding.take(fields, name) + ", 'null')" : "NULL");
+        }
         if (fields.stream().anyMatch(field -> field.name().equals(value))) {
             cells.add(RowEncoding.take(fields, value));
         } else {

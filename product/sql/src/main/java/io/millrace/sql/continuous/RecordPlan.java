@@ -1,5 +1,7 @@
 package io.millrace.sql.continuous;
 
+import io.millrace.sql.edit.ValueEdit;
+import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -25,8 +27,9 @@ import org.jspecify.annotations.Nullable;
  * @param copied the parts that bypass DuckDB. Computed parts are columns with {@link #PREFIX}
  * @param impliedFields the fields that {@code value.*}, {@code struct_update} and {@code struct_insert} need in order to bind, also for a record that has none
  * @param editsValue the value of the output is that of the input with changed fields, so a tombstone stays one
+ * @param edits the columns that derive from a part of the value. For each, the column {@link #before} has that part unchanged
  */
-record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFields, boolean editsValue) {
+record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFields, boolean editsValue, List<ValueEdit> edits) {
     static final String PREFIX = "millrace:";
 
     /** A field that turns a tombstone or an empty object into a STRUCT. */
@@ -61,6 +64,18 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
                 selected.add(item.put("alias", PREFIX + name));
             }
         }
+        List<ValueEdit> edits = new ArrayList<>();
+        for (JsonNode item : selected.valueStream().toList()) {
+            boolean isValue = alias(item).equals(PREFIX + RowEncoding.VALUE);
+            if (isValue || !alias(item).startsWith(PREFIX)) {
+                ValueEdit.of(item, alias, isValue).ifPresent(edits::add);
+            }
+        }
+        for (int i = 0; i < edits.size(); i++) {
+            ObjectNode part = column(alias, RowEncoding.VALUE).put("alias", before(i));
+            edits.get(i).path().forEach(part.withArrayProperty("column_names")::add);
+            selected.add(part);
+        }
         Stream.of("partition", "offset")
                 .forEach(name -> selected.add(column(alias, name).put("alias", PREFIX + name)));
         Query query = Query.parse(engine, Query.print(engine, tree));
@@ -72,7 +87,17 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
                         ? EDITS.contains(item.path("function_name").asText())
                         : item.path("relation_name").asText().equalsIgnoreCase(RowEncoding.VALUE)
                                 && !item.path("replace_list").isEmpty());
-        return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, impliedFields(items), editsValue);
+        return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, impliedFields(items), editsValue, edits);
+    }
+
+    static String before(int edit) {
+        return PREFIX + "before" + edit;
+    }
+
+    /** Returns false if a join or {@code unnest} can turn a record into several rows. */
+    boolean hasOneRowPerRecord() {
+        return !query.tree().at("/from_table/type").asText().equals("JOIN")
+                && query.tree().findValuesAsText("function_name").stream().noneMatch(name -> name.matches("unnest|unlist|generate_subscripts|regexp_split_to_table"));
     }
 
     @Nullable

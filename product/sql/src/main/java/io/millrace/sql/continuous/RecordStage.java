@@ -1,5 +1,6 @@
 package io.millrace.sql.continuous;
 
+import java.util.function.Consumer;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -13,22 +14,30 @@ final class RecordStage implements Stage {
     private final RecordEvaluator evaluator;
     private final List<ConsumerRecord<byte[], byte[]>> collected = new ArrayList<>();
     private final Map<Integer, QueryCheckpoint> reached = new HashMap<>();
+    private final Map<Integer, Long> timesMs = new HashMap<>();
     private final BatchLimits limits = new BatchLimits();
     private long heapBytes;
 
-    RecordStage(RecordEvaluator evaluator) {
+    RecordStage(RecordEvaluator evaluator, Map<Integer, QueryCheckpoint> starts) {
         this.evaluator = evaluator;
+        starts.forEach((partition, start) -> timesMs.put(partition, start.timeMs()));
     }
 
     @Override
     public void add(ConsumerRecords<byte[], byte[]> records) {
         limits.polled(System.nanoTime());
+        long nowMs = System.currentTimeMillis();
         for (ConsumerRecord<byte[], byte[]> entry : records) {
             collected.add(entry);
             heapBytes += Stage.heapBytes(entry);
+            if (entry.timestamp() <= nowMs) {
+                timesMs.merge(entry.partition(), entry.timestamp(), Math::max);
+            }
         }
-        records.nextOffsets()
-                .forEach((partition, next) -> reached.put(partition.partition(), QueryCheckpoint.at(next.offset())));
+        records.nextOffsets().forEach((partition, next) -> {
+            long timeMs = timesMs.getOrDefault(partition.partition(), 0L);
+            reached.put(partition.partition(), new QueryCheckpoint(next.offset(), timeMs, 0, next.offset(), 0));
+        });
     }
 
     @Override
@@ -37,9 +46,9 @@ final class RecordStage implements Stage {
     }
 
     @Override
-    public Map<Integer, QueryCheckpoint> write(RowSink output) {
+    public Map<Integer, QueryCheckpoint> write(RowSink output, Consumer<DeadLetter> deadLetters) {
         long startNanos = System.nanoTime();
-        evaluator.run(collected, output);
+        evaluator.run(collected, output, deadLetters);
         limits.evaluated(heapBytes, System.nanoTime() - startNanos);
         Map<Integer, QueryCheckpoint> checkpoints = Map.copyOf(reached);
         collected.clear();

@@ -1,5 +1,6 @@
 package io.millrace.sql.continuous;
 
+import java.util.function.Consumer;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
@@ -15,8 +16,8 @@ interface Stage extends AutoCloseable {
     /** Returns true if it is time for a transaction. */
     boolean isDue();
 
-    /** Writes the rows of one transaction, and returns the checkpoints to commit with them. */
-    Map<Integer, QueryCheckpoint> write(RowSink output);
+    /** Writes the rows and dead letters of one transaction, and returns the checkpoints to commit with them. */
+    Map<Integer, QueryCheckpoint> write(RowSink output, Consumer<DeadLetter> deadLetters);
 
     @Override
     default void close() {}

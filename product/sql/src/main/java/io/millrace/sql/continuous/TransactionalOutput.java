@@ -1,5 +1,6 @@
 package io.millrace.sql.continuous;
 
+import java.util.Objects;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
@@ -14,16 +15,22 @@ import org.jspecify.annotations.Nullable;
 /** Writes rows and offsets in transactions. After any failure it is replaced, because the outcome of its last commit may be unknown. */
 final class TransactionalOutput implements RowSink, AutoCloseable {
     private final Producer<byte[], byte[]> producer;
+    private final Pipeline pipeline;
     private final String topic;
+    private final Notices notices;
     private final RetentionWarning retention;
     private final AtomicReference<@Nullable Exception> sendFailure = new AtomicReference<>();
+    private @Nullable DeadLetter lastLetter;
+    private long letters;
     private int partitions;
     private long beginMs;
     private boolean inTransaction;
 
-    TransactionalOutput(Producer<byte[], byte[]> producer, String topic, RetentionWarning retention) {
+    TransactionalOutput(Producer<byte[], byte[]> producer, Pipeline pipeline, RetentionWarning retention, Notices notices) {
         this.producer = producer;
-        this.topic = topic;
+        this.pipeline = pipeline;
+        this.topic = pipeline.output();
+        this.notices = notices;
         this.retention = retention;
     }
 
@@ -41,13 +48,23 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
             retention.check(beginMs - timestampMs);
         }
         Integer partition = key == null ? source % partitions : null;
-        var _ = producer.send(
-                new ProducerRecord<>(topic, partition, timestampMs < 0 ? null : timestampMs, key, value, headers),
-                (_, failure) -> {
-                    if (failure != null) {
-                        sendFailure.compareAndSet(null, failure);
-                    }
-                });
+        send(new ProducerRecord<>(topic, partition, timestampMs < 0 ? null : timestampMs, key, value, headers));
+    }
+
+    void send(DeadLetter letter) {
+        begin();
+        requireNoSendFailure();
+        send(letter.toRecord(Objects.requireNonNull(pipeline.deadLetters()), pipeline.group()));
+        lastLetter = letter;
+        letters++;
+    }
+
+    private void send(ProducerRecord<byte[], byte[]> entry) {
+        var _ = producer.send(entry, (_, failure) -> {
+            if (failure != null) {
+                sendFailure.compareAndSet(null, failure);
+            }
+        });
     }
 
     /** The group's coordinator rejects the offsets of a member that has lost its partitions. */
@@ -58,6 +75,11 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
         producer.sendOffsetsToTransaction(offsets, member);
         producer.commitTransaction();
         inTransaction = false;
+        if (lastLetter != null) {
+            notices.deadLetters(letters, lastLetter);
+            lastLetter = null;
+            letters = 0;
+        }
     }
 
     private void begin() {

@@ -1,5 +1,7 @@
 package io.millrace.sql.continuous;
 
+import io.millrace.sql.continuous.chain.UpstreamWatermark;
+import com.google.common.collect.Maps;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -13,7 +15,8 @@ import java.util.TreeSet;
  * Decides which records belong to a window, when a window is complete, and from where a restart reads. It does no I/O.
  *
  * <p>The time of a partition is its highest timestamp so far. A record is late by the time of its own partition, and a window is complete
- * when it is over in all partitions. So the result does not depend on the order in which partitions are fetched.
+ * when it is over in all partitions. So the result does not depend on the order in which partitions are fetched. If other queries write
+ * the input, a window also waits for their watermark, and only the records of written windows are late.
  */
 final class TumblingWindows {
     /** An open window holds back the committed offset, so a record cannot wait for ever. This is also the default limit of brokers. */
@@ -21,6 +24,9 @@ final class TumblingWindows {
 
     /** A longer time without news from a leader may hide an outage. */
     private static final long OBSERVATION_GAP_MAX_MS = 5_000;
+
+    /** With more open windows, the oldest does not wait for other queries, because each takes memory. */
+    private static final int HELD_WINDOWS_MAX = 50_000;
 
     private static final long NEVER = -1;
 
@@ -42,6 +48,10 @@ final class TumblingWindows {
         long position;
         long timeMs;
         long dropped;
+
+        /** The most records before {@link #countedUntil} that can be late again without being counted again. */
+        long countedDrops;
+
         long quietSinceMs = NEVER;
         long idleAtMs = NEVER;
         long observedAtMs = NEVER;
@@ -51,6 +61,7 @@ final class TumblingWindows {
             timeMs = start.timeMs();
             countedUntil = start.countedUntil();
             dropped = start.dropped();
+            countedDrops = start.dropped();
         }
     }
 
@@ -58,6 +69,7 @@ final class TumblingWindows {
     private final Map<Integer, Partition> partitions = new HashMap<>();
     private final NavigableSet<Long> open = new TreeSet<>();
     private long writtenUntilMs;
+    private long upstreamMs = UpstreamWatermark.UNLIMITED;
 
     TumblingWindows(WindowRules rules, Map<Integer, QueryCheckpoint> starts) {
         this.rules = rules;
@@ -80,8 +92,16 @@ final class TumblingWindows {
             partition.timeMs = Math.max(timeBeforeMs, timestampMs);
         }
         long startMs = rules.startOf(timestampMs);
-        if (startMs < writtenUntilMs || rules.isOver(startMs, timeBeforeMs)) {
+        if (startMs < writtenUntilMs) {
             return drop(partition, offset, Verdict.LATE);
+        }
+        if (upstreamMs == UpstreamWatermark.UNLIMITED && rules.isOver(startMs, timeBeforeMs)) {
+            // Before a restart with a shorter grace period, this record may have been accepted.
+            if (offset < partition.countedUntil && partition.countedDrops-- > 0) {
+                return Verdict.REPLAYED;
+            }
+            partition.dropped++;
+            return Verdict.LATE;
         }
         if (isPast) {
             notIdle(index);
@@ -99,6 +119,28 @@ final class TumblingWindows {
         }
         partition.dropped++;
         return reason;
+    }
+
+    /** Sets the time before which the records so far include all rows of the queries that write the input. */
+    void upstreamAt(long timeMs) {
+        upstreamMs = timeMs;
+    }
+
+    Map<Integer, Long> positions() {
+        return Maps.transformValues(partitions, partition -> partition.position);
+    }
+
+    /** Returns true if the oldest open window waits only for the queries that write the input. */
+    boolean waitsForUpstream() {
+        return isHeld() && partitions.values().stream().allMatch(this::hasPassedOldest);
+    }
+
+    private boolean isHeld() {
+        return !open.isEmpty() && open.first() + rules.sizeMs() > upstreamMs && open.size() <= HELD_WINDOWS_MAX;
+    }
+
+    private boolean hasPassedOldest(Partition partition) {
+        return !open.isEmpty() && rules.isOver(open.first(), Math.max(partition.timeMs, partition.idleAtMs));
     }
 
     /** Passes transaction markers and aborted records. */
@@ -128,8 +170,7 @@ final class TumblingWindows {
 
     /** Returns true if the oldest open window does not wait for this partition. */
     boolean isAhead(int index) {
-        Partition partition = partition(index);
-        return !open.isEmpty() && rules.isOver(open.first(), Math.max(partition.timeMs, partition.idleAtMs));
+        return !isHeld() && hasPassedOldest(partition(index));
     }
 
     /** Returns the start of the oldest open window if it is complete. */

@@ -1,5 +1,9 @@
 package io.millrace.sql.continuous;
 
+import java.util.function.Consumer;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
@@ -17,6 +21,17 @@ import java.util.Set;
 
 /** Runs a query on the records of one window, with the types of these records only. */
 final class WindowEvaluator {
+    /** The rows are stored first, so that a failed attempt sends none. No topic can have this name. */
+    private static final String ROWS = "\"the window\"";
+
+    private static final int CHUNK_BYTES = 1 << 20;
+
+    private record Place(int partition, long offset) {
+        static Place of(ConsumerRecord<?, ?> entry) {
+            return new Place(entry.partition(), entry.offset());
+        }
+    }
+
     private final Evaluation evaluation;
     private final String relation;
     private final TopicQuery query;
@@ -29,15 +44,13 @@ final class WindowEvaluator {
         this.query = evaluation.prepare(parsed);
         this.table = parsed.tables().getFirst();
         this.impliedFields = RecordPlan.impliedFields(parsed.tree().findParents("relation_name"));
-        evaluation.check(
-                () -> query.runOnce(_ -> RecordSource.of(List.of()), () -> select(0, 0, (_, _, _, _, _) -> {})));
+        evaluation.check(() -> query.runOnPart(_ -> RecordSource.of(List.of()), () -> store(0, 0)));
     }
 
+    /** Sends no row if it fails. */
     void run(RecordSource records, long startMs, long endMs, RowSink output) {
         try {
-            evaluate(records, () -> select(startMs, endMs, output));
-        } catch (QueryException e) {
-            throw Evaluation.failedAt("the window from " + Amounts.time(startMs), e);
+            evaluate(records, () -> store(startMs, endMs));
         } finally {
             query.warnings(WarningKind.MISSING_FIELD).stream()
                     .filter(warning -> !warning.contains(RecordPlan.PLACEHOLDER))
@@ -45,17 +58,89 @@ final class WindowEvaluator {
             query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
             evaluation.notices().skipped(query);
         }
+        evaluation.engine().rows("FROM " + ROWS, row -> output.send(
+                0,
+                startMs,
+                RowEncoding.bytes(row.get(0)),
+                RowEncoding.bytes(RecordPlan.removePlaceholders(row.get(1))),
+                RowEncoding.headers(row.get(2))));
+    }
+
+    /**
+     * Runs a window that has failed without the records for which the query fails alone. If it still fails, as when a sum overflows, all its records
+     * are dead letters.
+     */
+    void runWithoutFailing(
+            RecordSource records, long startMs, long endMs, RowSink output, Consumer<DeadLetter> deadLetters) {
+        Map<Place, DeadLetter.Cause> failing = findFailing(records, () -> store(startMs, endMs));
+        DeadLetter.Cause ofWindow = null;
+        try {
+            if (failing.size() < records.size()) {
+                run(records.filter(entry -> !failing.containsKey(Place.of(entry))), startMs, endMs, output);
+            }
+        } catch (QueryException e) {
+            requireDeadLetter(e);
+            ofWindow = new DeadLetter.Cause(
+                    DeadLetter.Reason.FAILED, "The window from " + Amounts.time(startMs) + " fails: " + e.getMessage());
+        }
+        try (RecordSource.Cursor all = records.open()) {
+            for (var entry = all.next(); entry != null; entry = all.next()) {
+                DeadLetter.Cause cause = failing.getOrDefault(Place.of(entry), ofWindow);
+                if (cause != null) {
+                    deadLetters.accept(new DeadLetter(entry, cause));
+                }
+            }
+        }
+    }
+
+    private Map<Place, DeadLetter.Cause> findFailing(RecordSource records, Runnable work) {
+        Map<Place, DeadLetter.Cause> failing = new HashMap<>();
+        List<ConsumerRecord<byte[], byte[]>> chunk = new ArrayList<>();
+        long bytes = 0;
+        try (RecordSource.Cursor all = records.open()) {
+            for (var entry = all.next(); entry != null; entry = all.next()) {
+                if (bytes > CHUNK_BYTES) {
+                    blame(chunk, work, failing);
+                    chunk.clear();
+                    bytes = 0;
+                }
+                chunk.add(entry);
+                bytes += Stage.heapBytes(entry);
+            }
+        }
+        blame(chunk, work, failing);
+        return failing;
+    }
+
+    private void blame(List<ConsumerRecord<byte[], byte[]>> records, Runnable work, Map<Place, DeadLetter.Cause> failing) {
+        try {
+            evaluate(RecordSource.of(records), work);
+        } catch (QueryException e) {
+            requireDeadLetter(e);
+            if (records.size() == 1) {
+                failing.put(Place.of(records.getFirst()), DeadLetter.Cause.of(e));
+            } else if (records.size() > 1) {
+                blame(records.subList(0, records.size() / 2), work, failing);
+                blame(records.subList(records.size() / 2, records.size()), work, failing);
+            }
+        }
+    }
+
+    private void requireDeadLetter(QueryException failure) {
+        if (!evaluation.makesDeadLetter(failure)) {
+            throw failure;
+        }
     }
 
     /** Adds the fields that {@code value.*} needs, one at a time: an unneeded {@code Email} would stop {@code EXCLUDE (Email)} from matching {@code email}. */
     private void evaluate(RecordSource records, Runnable work) {
         query.forgetTypes();
         try {
-            query.runOnce(_ -> records, work);
+            query.runOnPart(_ -> records, work);
         } catch (QueryException e) {
             String message = String.valueOf(e.getMessage());
             List<String> missing = impliedFields.stream()
-                    .filter(path -> e.kind() == QueryException.Kind.INVALID
+                    .filter(path -> e.isMistake()
                             && !table.paths().contains(path))
                     .filter(path -> path.getLast().equals(RecordPlan.PLACEHOLDER)
                             || message.contains(SqlText.identifier(path.getLast())))
@@ -70,7 +155,7 @@ final class WindowEvaluator {
         }
     }
 
-    private void select(long startMs, long endMs, RowSink output) {
+    private void store(long startMs, long endMs) {
         ResultRows rows = ResultRows.of(
                 evaluation.engine(),
                 "(SELECT " + SqlText.literal(Amounts.time(startMs)) + " AS window_start, "
@@ -78,13 +163,7 @@ final class WindowEvaluator {
         List<ResultColumn> fields = new ArrayList<>(rows.columns());
         String key = RowEncoding.take(fields, RowEncoding.KEY);
         String headers = RowEncoding.take(fields, RowEncoding.HEADERS);
-        rows.select(
-                List.of(key, ResultRows.jsonObject(fields), headers),
-                row -> output.send(
-                        0,
-                        startMs,
-                        RowEncoding.bytes(row.get(0)),
-                        RowEncoding.bytes(RecordPlan.removePlaceholders(row.get(1))),
-                        RowEncoding.headers(row.get(2))));
+        evaluation.engine().execute("CREATE OR REPLACE TEMP TABLE %s AS SELECT %s::VARCHAR AS k, %s AS v, %s::VARCHAR AS h FROM %s"
+                .formatted(ROWS, key, ResultRows.jsonObject(fields), headers, rows.relation()));
     }
 }

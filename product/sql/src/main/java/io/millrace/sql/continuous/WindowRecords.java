@@ -6,9 +6,6 @@ import io.millrace.sql.RecordSource;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -24,27 +21,26 @@ import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
 
-/** The records of one open window, in memory and in a temporary file. The file has no name, so it also vanishes after a kill. */
+/** The records of one open window, in memory and in temporary files. */
 final class WindowRecords implements RecordSource, AutoCloseable {
     private static final int CHUNK_BYTES = 1 << 20;
 
-    /** One record batch in the file. */
-    private record Chunk(long position, int bytes) {}
+    /** One record batch in a file. */
+    private record Chunk(FileChannel file, long position, int bytes) {}
 
     private record Partition(List<Chunk> spilled, List<ConsumerRecord<byte[], byte[]>> recent) {}
 
     private final String topic;
-    private final Path directory;
+    private final SpillFiles files;
     private final Map<Integer, Partition> partitions = new TreeMap<>();
-    private @Nullable FileChannel file;
+    private long spilledBytes;
     private long heapBytes;
     private long size;
 
-    WindowRecords(String topic, Path directory) {
+    WindowRecords(String topic, SpillFiles files) {
         this.topic = topic;
-        this.directory = directory;
+        this.files = files;
     }
 
     void add(ConsumerRecord<byte[], byte[]> entry) {
@@ -60,31 +56,25 @@ final class WindowRecords implements RecordSource, AutoCloseable {
         return heapBytes;
     }
 
-    boolean hasSpilled() {
-        return file != null;
+    long spilledBytes() {
+        return spilledBytes;
     }
 
     void spill() {
         try {
-            if (file == null) {
-                file = FileChannel.open(
-                        Files.createTempFile(directory, "millrace-window", null),
-                        StandardOpenOption.READ,
-                        StandardOpenOption.WRITE,
-                        StandardOpenOption.DELETE_ON_CLOSE);
-            }
-            ByteBuffer buffer = ByteBuffer.allocate(2 * CHUNK_BYTES);
+            ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(2 * CHUNK_BYTES, heapBytes));
             for (Partition partition : partitions.values()) {
-                spill(partition, buffer, file);
+                spill(partition, buffer);
             }
             partitions.replaceAll((_, partition) -> new Partition(partition.spilled(), new ArrayList<>()));
+            spilledBytes += heapBytes;
             heapBytes = 0;
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
-    private static void spill(Partition partition, ByteBuffer buffer, FileChannel file) throws IOException {
+    private void spill(Partition partition, ByteBuffer buffer) throws IOException {
         var records = new ArrayDeque<>(partition.recent());
         while (!records.isEmpty()) {
             var batch = MemoryRecords.builder(
@@ -101,7 +91,8 @@ final class WindowRecords implements RecordSource, AutoCloseable {
                         next.value(),
                         next.headers().toArray());
             }
-            partition.spilled().add(new Chunk(file.position(), batch.build().writeFullyTo(file)));
+            FileChannel file = files.acquire();
+            partition.spilled().add(new Chunk(file, file.position(), batch.build().writeFullyTo(file)));
         }
     }
 
@@ -129,7 +120,7 @@ final class WindowRecords implements RecordSource, AutoCloseable {
     private Iterator<ConsumerRecord<byte[], byte[]>> read(int partition, Chunk chunk) {
         ByteBuffer bytes = ByteBuffer.allocate(chunk.bytes());
         try {
-            Utils.readFullyOrFail(file, bytes, chunk.position(), "records of a window");
+            Utils.readFullyOrFail(chunk.file(), bytes, chunk.position(), "records of a window");
         } catch (IOException e) {
             throw failure(e);
         }
@@ -154,13 +145,14 @@ final class WindowRecords implements RecordSource, AutoCloseable {
 
     private QueryException failure(IOException cause) {
         return QueryException.failed(
-                "Cannot keep the records of a window in " + directory + ": " + cause.getMessage()
+                "Cannot keep the records of a window in " + files.directory() + ": " + cause.getMessage()
                         + ". Free some space there, or use a shorter --window.",
                 cause);
     }
 
     @Override
     public void close() {
-        Utils.closeQuietly(file, "file of a window");
+        partitions.values().forEach(partition -> partition.spilled().forEach(chunk -> files.release(chunk.file())));
+        partitions.clear();
     }
 }

@@ -2,7 +2,8 @@
  * Continuous queries, which follow one topic and write to another exactly once.
  *
  * <p>{@code ContinuousQuery} polls and recovers. A {@code Stage} turns records into rows: one by one, or in the windows that
- * {@code TumblingWindows} decides. {@code BatchIndependence} refuses queries whose result would depend on batches.
+ * {@code TumblingWindows} decides. {@code BatchIndependence} refuses queries whose result would depend on batches. {@code GroupStart}
+ * decides where a group starts, and {@code UpstreamProbe} lets windows wait for the queries that write their input.
  *
  * <ul>
  *   <li>All state is in the group's offsets and their metadata ({@code GroupCheckpoints}), which are committed together with the output.

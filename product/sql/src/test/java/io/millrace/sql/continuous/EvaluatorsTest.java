@@ -30,8 +30,9 @@ class EvaluatorsTest {
     private final Engine engine = new Engine();
     private final List<String> told = new ArrayList<>();
     private final Evaluation evaluation =
-            new Evaluation(engine, RecordDecoding.WITHOUT_REGISTRY, true, Path.of(""), new Notices(told::add));
+            new Evaluation(engine, RecordDecoding.WITHOUT_REGISTRY, true, false, Path.of(""), new Notices(told::add));
     private final List<String> sent = new ArrayList<>();
+    private final List<DeadLetter> letters = new ArrayList<>();
 
     @AfterEach
     void closeEngine() {
@@ -58,7 +59,7 @@ class EvaluatorsTest {
                 List.of("SELECT value.n, value.n::VARCHAR AS text FROM t", "SELECT key, value.* EXCLUDE (m) FROM t")) {
             RecordEvaluator evaluator = evaluator(sql);
             sent.clear();
-            records.forEach(entry -> evaluator.run(List.of(entry), this::send));
+            records.forEach(entry -> evaluator.run(List.of(entry), this::send, letters::add));
             List<String> alone = List.copyOf(sent);
             assertThat(run(sql, records)).hasSameSizeAs(records).isEqualTo(alone);
         }
@@ -100,6 +101,87 @@ class EvaluatorsTest {
         assertThat(run("SELECT value IS NULL AS deleted FROM t", records((String) null)))
                 .containsExactly("0 null {'deleted':true} []");
         assertThat(told).isEmpty();
+    }
+
+    @Test
+    void maskLeavesOtherFieldsAsTheyWere() {
+        String rest = "'at':[8,53.50,'x'],'items':[{'sku':1e3},{'gift':true},null],'id':1,'ID':{},'unset':null}";
+        for (String mask : List.of(
+                "* REPLACE (struct_update(value, e := upper(value.e)) AS value)",
+                "key, CASE WHEN key <> '' THEN struct_update(t.value, e := upper(value.e)) END AS value",
+                "key, value.* REPLACE (upper(value.e) AS e)")) {
+            assertThat(run("SELECT " + mask + " FROM t", records("{'e':'a','e':'copy'," + rest, '{' + rest)))
+                    .as(mask)
+                    .containsExactly("0 k0 {'e':'A'," + rest + " []", "1 k1 {" + rest + " []");
+        }
+        assertThat(run("SELECT value.* EXCLUDE (e) FROM t", records("{'e':'a'," + rest)))
+                .containsExactly("0 null {" + rest + " []");
+        assertThat(run("SELECT value.at, value.items AS i FROM t", records('{' + rest)))
+                .containsExactly("0 null {'at':[8,53.50,'x'],'i':[{'sku':1e3},{'gift':true},null]} []");
+        for (String masked : List.of("upper(value.after.e)", "'A'")) {
+            assertThat(run(
+                            "SELECT struct_update(value, after := struct_update(value.after, e := " + masked
+                                    + ")) AS value FROM t",
+                            records("{'after':{'e':'a','n':[1,0.5]}}", "{'op':'d','after':null}")))
+                    .containsExactly("0 null {'after':{'e':'A','n':[1,0.5]}} []", "1 null {'op':'d','after':null} []");
+        }
+    }
+
+    @Test
+    void readsOddValueAsTextWhereTheQueryNeedsText() {
+        var records = records(
+                "{'level':'ERROR','n':9}",
+                "{'level':50,'n':10}",
+                "{'level':true,'n':10}",
+                "{'level':{'a':1},'n':10}",
+                "{'level':[1],'n':10}",
+                "{'level':'ERROR','n':10}");
+        for (String condition : List.of(
+                "value.level = 'ERROR'",
+                "value.level IN ('ERROR', 'FATAL')",
+                "value.level LIKE 'ERR%'",
+                "lower(coalesce(value.level, 'none')) = 'error'")) {
+            assertThat(run("SELECT value.n FROM t WHERE value.n > 9 AND " + condition, records))
+                    .as(condition)
+                    .containsExactly("5 null {'n':10} []");
+        }
+        assertThat(String.join(" ", told)).contains("value.level has numbers in some records");
+        sent.clear();
+        new WindowEvaluator(evaluation, Query.parse(engine, "SELECT count(*) AS n FROM t WHERE value.level <> 'x'"))
+                .run(RecordSource.of(records.subList(1, 2)), 0, 1_000, this::send);
+        assertThat(sent).singleElement().asString().contains("'n':1");
+    }
+
+    @Test
+    void makesDeadLettersOnlyOfFailingRecords(@TempDir Path directory) throws IOException {
+        var lenient = new Evaluation(engine, evaluation.decoding(), true, true, directory, evaluation.notices());
+        var records = records("{'n':'1'}", "{'n':'x'}", "{'n':", "{'n':[1]}", "{'n':'4'}");
+        new RecordEvaluator(lenient, Query.parse(engine, "SELECT value.n::INT AS n FROM t"))
+                .run(records, this::send, letters::add);
+        assertThat(sent).containsExactly("0 null {'n':1} []", "4 null {'n':4} []");
+        expectLetters("1 FAILED", "2 UNDECODABLE", "3 FAILED");
+
+        new WindowEvaluator(lenient, Query.parse(engine, "SELECT sum(value.n::INT) AS n FROM t"))
+                .runWithoutFailing(RecordSource.of(records), 0, 1_000, this::send, letters::add);
+        assertThat(sent).hasSize(3).last().asString().contains("'n':5");
+        expectLetters("1 FAILED", "2 UNDECODABLE", "3 FAILED");
+
+        new WindowEvaluator(lenient, Query.parse(engine, "SELECT sum(value.n)::TINYINT FROM t"))
+                .runWithoutFailing(RecordSource.of(records("{'n':99}", "{'n':99}")), 0, 1_000, this::send, letters::add);
+        expectLetters("0 FAILED", "1 FAILED");
+
+        Path file = Files.writeString(directory.resolve("ids.csv"), "id\n1\n");
+        var join = new RecordEvaluator(lenient, Query.parse(engine, "SELECT id FROM t, '" + file + "'"));
+        Files.delete(file);
+        assertThatThrownBy(() -> join.run(records, this::send, letters::add)).hasMessageContaining("ids.csv");
+        assertThat(letters).isEmpty();
+    }
+
+    private void expectLetters(String... expected) {
+        assertThat(letters)
+                .map(letter -> letter.source().offset() + " " + letter.cause().reason())
+                .containsExactly(expected);
+        letters.clear();
     }
 
     @Test
@@ -199,8 +281,8 @@ class EvaluatorsTest {
     void warnsOfMisspelledMaskAfterSkippedRecordsAndManyWarnings() {
         IntStream.range(0, 100).forEach(i -> evaluation.notices().once("warning " + i));
         RecordEvaluator evaluator = evaluator("SELECT value.* EXCLUDE (emial) FROM t");
-        evaluator.run(records("text"), this::send);
-        evaluator.run(records("{'email':'a','unset':null}"), this::send);
+        evaluator.run(records("text"), this::send, letters::add);
+        evaluator.run(records("{'email':'a','unset':null}"), this::send, letters::add);
         assertThat(String.join(" ", told)).contains("value.emial is NULL").doesNotContain("unset");
     }
 
@@ -285,7 +367,7 @@ class EvaluatorsTest {
         var evaluator = new WindowEvaluator(
                 evaluation, Query.parse(engine, "SELECT min(key) AS key, list(value.n) AS n FROM t"));
         evaluator.run(RecordSource.of(records("{'n':0.5}")), 0, 1_000, this::send);
-        try (var window = new WindowRecords("t", directory)) {
+        try (var window = new WindowRecords("t", new SpillFiles(directory))) {
             var records = records("{'n':1,'long':'" + "x".repeat(3 << 20) + "'}", null, "{'n':3}");
             records.subList(0, 2).forEach(window::add);
             window.spill();
@@ -305,7 +387,7 @@ class EvaluatorsTest {
 
     private List<String> run(String sql, List<ConsumerRecord<byte[], byte[]>> records) {
         sent.clear();
-        evaluator(sql).run(records, this::send);
+        evaluator(sql).run(records, this::send, letters::add);
         return sent;
     }
 

@@ -1,5 +1,6 @@
-package io.millrace.sql.continuous;
+package io.millrace.sql.continuous.assign;
 
+import org.apache.kafka.common.Configurable;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -12,10 +13,17 @@ import org.apache.kafka.common.Cluster;
 import org.apache.kafka.common.TopicPartition;
 
 /** Assigns all partitions to one member, which keeps them and its open windows while others join and leave. */
-public final class SingleOwnerAssignor implements ConsumerPartitionAssignor {
+public final class SingleOwnerAssignor implements ConsumerPartitionAssignor, Configurable {
+    private String name = "";
+
+    @Override
+    public void configure(Map<String, ?> config) {
+        name = "millrace-sql-windows-" + config.get(SharedPartitionsAssignor.QUERY_CONFIG);
+    }
+
     @Override
     public String name() {
-        return "millrace-sql-windows";
+        return name;
     }
 
     @Override

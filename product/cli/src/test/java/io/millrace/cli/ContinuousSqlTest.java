@@ -1,0 +1,307 @@
+package io.millrace.cli;
+
+import io.millrace.cli.command.Contexts;
+import static io.millrace.cli.InProcessCommands.eventually;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.cli.command.ExitCode;
+import io.millrace.server.BrokerServer;
+import io.millrace.sql.continuous.Pipeline;
+import io.millrace.sql.continuous.WindowRules;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Continuous queries against one broker. The group of each has the name of its output. */
+@Timeout(300)
+@Tag("system")
+class ContinuousSqlTest {
+    private static final long MINUTE_MS = 60_000;
+    private static final long FIRST_MS = Instant.now()
+            .minus(Duration.ofDays(1))
+            .truncatedTo(ChronoUnit.HOURS)
+            .toEpochMilli();
+
+    @TempDir
+    static Path files;
+
+    private static BrokerServer broker;
+    private static InProcessCommands commands;
+    private static Map<String, Object> connection;
+    private static KafkaProducer<String, String> producer;
+
+    private final List<RunningQuery> running = new ArrayList<>();
+
+    @BeforeAll
+    static void start() throws IOException {
+        System.setProperty(Contexts.DIRECTORY_PROPERTY, files.resolve("contexts").toString());
+        broker = InProcessCommands.broker(files.resolve("data"), Map.of("num.partitions", "1"));
+        commands = InProcessCommands.of(broker);
+        connection = Map.of("bootstrap.servers", InProcessCommands.address(broker));
+        producer = new KafkaProducer<>(connection, new StringSerializer(), new StringSerializer());
+    }
+
+    @AfterAll
+    static void stop() {
+        producer.close(Duration.ZERO);
+        broker.close();
+        System.clearProperty(Contexts.DIRECTORY_PROPERTY);
+    }
+
+    @AfterEach
+    void stopQueries() {
+        running.forEach(RunningQuery::close);
+    }
+
+    static LongStream seeds() {
+        return LongStream.iterate(Long.getLong("seed", 2), seed -> seed + 1).limit(Integer.getInteger("sql.seeds", 2));
+    }
+
+    /** An even seed has a filter before the windows, and an odd seed has shorter windows. The seed chooses the rest. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void chainGivesWhatOneQueryGives(long seed) {
+        var random = new Random(seed * 1_000_003);
+        String input = "in" + seed;
+        String middle = "middle" + seed;
+        String output = "out" + seed;
+        int partitions = random.nextInt(2, 5);
+        commands.run("topic create " + input + " --partitions " + partitions);
+        commands.run("topic create " + middle + " --partitions " + random.nextInt(1, 4));
+        boolean filters = seed % 2 == 0;
+        String rows = " FROM " + input + " WHERE value.level = 'ERROR'";
+        String key = List.of("key", "value.shop AS key", "NULL AS key").get(random.nextInt(3));
+        Pipeline first = filters
+                ? pipeline("SELECT " + key + ", value.n, value.shop" + rows, input, middle, 0)
+                : pipeline("SELECT value.shop AS key, value.shop, sum(value.n) AS n" + rows + " GROUP BY ALL", input, middle, 1);
+        String sums = "value.shop, sum(value.n) AS n";
+        Pipeline second = pipeline("SELECT " + sums + " FROM " + middle + " GROUP BY ALL", middle, output, 5);
+
+        int records = 1_500;
+        int backlog = List.of(0, records / 2, records).get(random.nextInt(3));
+        sendEvents(random, input, partitions, 0, backlog);
+        RunningQuery[] processes = {run(first), run(second), random.nextBoolean() ? run(first) : null};
+        for (int step = 0; step < 3; step++) {
+            int share = (records - backlog) / 3;
+            sendEvents(random, input, partitions, backlog + step * share, backlog + (step + 1) * share);
+            int index = random.nextInt(2);
+            RunningQuery restarted = Objects.requireNonNull(processes[index]);
+            eventually(() -> assertThat(restarted.messages()).containsAnyOf("Reading", "Standing by"));
+            restarted.close();
+            processes[index] = run(index == 0 ? first : second);
+        }
+        // Only now may idleness close windows, because a pause of this thread would make old records late.
+        stopQueries();
+        running.clear();
+        RunningQuery last = run(withShortIdle(second));
+        eventually(() -> assertThat(last.messages()).contains("Reading"));
+        run(withShortIdle(first));
+        String window = "strftime(make_timestamp(epoch_ms(time) // 300000 * 300000000 + %d), '%%Y-%%m-%%dT%%H:%%M:%%SZ')";
+        List<String> once = commands.run(
+                        "sql --json",
+                        "SELECT %s AS window_start, %s AS window_end, %s%s GROUP BY ALL"
+                                .formatted(window.formatted(0), window.formatted(300_000_000), sums, rows))
+                .lines()
+                .filter(line -> line.startsWith("{"))
+                .toList();
+        assertThat(once).hasSizeGreaterThan(10);
+        awaitValues(output, once);
+
+        last.close();
+        long resetMs = FIRST_MS + (random.nextBoolean() ? 10 : 12) * MINUTE_MS;
+        commands.run("group reset " + output + " --from " + Instant.ofEpochMilli(resetMs));
+        run(withShortIdle(second));
+        String firstWindow = "{\"window_start\":\"" + Instant.ofEpochMilli(FIRST_MS + 15 * MINUTE_MS);
+        long repeated = once.stream().filter(row -> row.compareTo(firstWindow) > 0).count();
+        eventually(() -> assertThat(values(output)).hasSizeGreaterThanOrEqualTo(once.size() + (int) repeated));
+        assertThat(values(output)).as("no window is written in part").hasSameElementsAs(once);
+    }
+
+    /** Records are a second apart, and out of order within the grace period. */
+    private static void sendEvents(Random random, String topic, int partitions, int from, int to) {
+        for (int n = from; n < to; n++) {
+            String level = n % 97 == 0 ? "50" : random.nextInt(4) == 0 ? "\"INFO\"" : "\"ERROR\"";
+            var _ = producer.send(new ProducerRecord<>(
+                    topic,
+                    random.nextInt(partitions),
+                    FIRST_MS + n * 1_000L + random.nextInt(5_000),
+                    "host" + random.nextInt(50),
+                    "{\"level\":%s,\"shop\":\"s%d\",\"n\":%d}".formatted(level, random.nextInt(3), n)));
+        }
+        producer.flush();
+    }
+
+    @Test
+    void writesLateAndFailingRecordsOnceAsDeadLetters() {
+        commands.run("topic create amounts");
+        send("amounts", 0, FIRST_MS, "{\"n\":\"1\"}", "{\"n\":\"x\"}", "{\"n", "{\"n\":\"2\"}");
+        send("amounts", 0, FIRST_MS + 2 * MINUTE_MS, "{\"n\":\"4\"}");
+        send("amounts", 0, FIRST_MS, "{\"n\":\"8\"}");
+        String sql = "SELECT sum(value.n::INT) AS n FROM amounts";
+        var sums = new Pipeline("amounts", "sums", "sums", sql, windows(1, 3_600_000), "rejected");
+        RunningQuery query = run(sums);
+        eventually(() -> assertThat(read("rejected")).hasSize(3));
+        query.close();
+        assertThat(query.messages()).contains("Dead letters of this process so far: 3.");
+
+        run(withShortIdle(sums));
+        eventually(() -> assertThat(values("sums")).map(row -> row.replaceFirst(".*:", "")).containsExactly("3}", "4}"));
+        assertThat(read("rejected"))
+                .map(letter -> header(letter, "offset") + ' ' + header(letter, "reason") + ' ' + letter.value())
+                .containsExactly("1 failed {\"n\":\"x\"}", "2 undecodable {\"n", "5 late {\"n\":\"8\"}");
+        assertThat(header(read("rejected").getFirst(), "message")).contains("'x'");
+        assertThat(commands.run(ExitCode.USAGE, "sql --into sums -g sums --dead-letters amounts", sql))
+                .contains("a topic of its own");
+    }
+
+    @Test
+    void changedMaskWaitsUntilTheOldOneHasStopped() {
+        commands.run("topic create users --partitions 2 -c cleanup.policy=compact");
+        RunningQuery old = run(pipeline("FROM users", "users", "masked", 0));
+        eventually(() -> assertThat(old.messages()).contains("Reading 2"));
+        assertThat(commands.run("topic describe masked")).containsPattern("cleanup.policy\\W+compact");
+
+        RunningQuery mask = run(pipeline("SELECT key, 'hidden' AS value FROM users", "users", "masked", 0));
+        eventually(() -> assertThat(mask.messages()).contains("runs another query"));
+        assertThat(mask.messages()).doesNotContain("Reading");
+        old.close();
+        send("users", 0, FIRST_MS, "a");
+        send("users", 1, FIRST_MS, "b");
+        awaitValues("masked", List.of("hidden", "hidden"));
+    }
+
+    @Test
+    void neitherSkipsNorRepeatsRecordsAfterLosingItsPlace() throws Exception {
+        commands.run("topic create events --partitions 2");
+        Pipeline copy = pipeline("FROM events", "events", "copy", 0);
+        String command = "sql --into copy -g copy --from end";
+        send("events", 0, FIRST_MS, "1");
+        send("events", 1, FIRST_MS, "2");
+        copyUntil(copy, "1", "2");
+
+        send("events", 0, FIRST_MS, "deleted", "3");
+        try (Admin admin = Admin.create(connection)) {
+            admin.deleteRecords(Map.of(new TopicPartition("events", 0), RecordsToDelete.beforeOffset(2)))
+                    .all()
+                    .get();
+        }
+        commands.run(advice(commands.run(ExitCode.FAILED, command, copy.sql())));
+        try (Admin admin = Admin.create(connection)) {
+            admin.createPartitions(Map.of("events", NewPartitions.increaseTo(3))).all().get();
+        }
+        try (var informed = new KafkaProducer<>(connection, new StringSerializer(), new StringSerializer())) {
+            informed.send(new ProducerRecord<>("events", 2, "k", "4")).get();
+        }
+        copyUntil(copy, "1", "2", "3", "4");
+
+        commands.run("group delete copy");
+        String refusal = commands.run(ExitCode.USAGE, command, copy.sql());
+        commands.run(advice(refusal).replace("START", "end"));
+        send("events", 1, FIRST_MS, "5");
+        copyUntil(copy, "1", "2", "3", "4", "5");
+    }
+
+    private void copyUntil(Pipeline copy, String... expected) {
+        RunningQuery query = run(copy);
+        awaitValues(copy.output(), List.of(expected));
+        query.close();
+    }
+
+    private static String advice(String message) {
+        return message.substring(message.indexOf("group reset")).strip().replaceFirst("\\.$", "");
+    }
+
+    private static Pipeline pipeline(String sql, String input, String output, int windowMinutes) {
+        return new Pipeline(input, output, output, sql, windowMinutes == 0 ? null : windows(windowMinutes, 3_600_000), null);
+    }
+
+    private static WindowRules windows(long minutes, long idleMs) {
+        return new WindowRules(minutes * MINUTE_MS, 10_000, idleMs, 0);
+    }
+
+    private static Pipeline withShortIdle(Pipeline pipeline) {
+        WindowRules rules = pipeline.windows();
+        return new Pipeline(
+                pipeline.input(),
+                pipeline.output(),
+                pipeline.group(),
+                pipeline.sql(),
+                rules == null ? null : windows(rules.sizeMs() / MINUTE_MS, 1_000),
+                pipeline.deadLetters());
+    }
+
+    private RunningQuery run(Pipeline pipeline) {
+        running.add(new RunningQuery(InProcessCommands.address(broker), pipeline, files));
+        return running.getLast();
+    }
+
+    private static void send(String topic, int partition, long timeMs, String... values) {
+        for (String value : values) {
+            var _ = producer.send(new ProducerRecord<>(topic, partition, timeMs, value, value));
+        }
+        producer.flush();
+    }
+
+    private void awaitValues(String topic, List<String> expected) {
+        eventually(() -> assertThat(values(topic))
+                .as(running.stream().map(RunningQuery::messages).toList().toString().replace("%", "%%"))
+                .hasSizeGreaterThanOrEqualTo(expected.size()));
+        assertThat(values(topic)).containsExactlyInAnyOrderElementsOf(expected);
+    }
+
+    private static List<String> values(String topic) {
+        return read(topic).stream().map(ConsumerRecord::value).toList();
+    }
+
+    private static List<ConsumerRecord<String, String>> read(String topic) {
+        Map<String, Object> config = new HashMap<>(connection);
+        config.putAll(Map.of(
+                "isolation.level", "read_committed",
+                "auto.offset.reset", "earliest",
+                "allow.auto.create.topics", false));
+        List<ConsumerRecord<String, String>> records = new ArrayList<>();
+        try (var consumer = new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer())) {
+            consumer.assign(consumer.partitionsFor(topic).stream()
+                    .map(info -> new TopicPartition(topic, info.partition()))
+                    .toList());
+            var ends = consumer.endOffsets(consumer.assignment());
+            while (ends.entrySet().stream().anyMatch(end -> consumer.position(end.getKey()) < end.getValue())) {
+                consumer.poll(Duration.ofMillis(100)).forEach(records::add);
+            }
+        }
+        return records;
+    }
+
+    private static String header(ConsumerRecord<?, ?> letter, String name) {
+        return Utils.utf8(letter.headers().lastHeader("__dlq.errors." + name).value());
+    }
+}

@@ -1,0 +1,77 @@
+package io.millrace.sql;
+
+import com.google.common.base.Strings;
+import com.google.common.base.Splitter;
+import io.millrace.sql.syntax.Signatures;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads the signatures of the functions that a query calls, and replaces the few overloads of DuckDB that give wrong results. */
+final class FunctionCatalog {
+    /** Of the functions of text, only repeat takes an untyped argument for a BLOB, which would turn the text beside it into bytes. */
+    private static final String REPEAT = "repeat(s \"NULL\", n) AS NULL, (s, n) AS system.main.repeat(s, n)";
+
+    /**
+     * Rounds down in the local time. Up to an hour, it subtracts the rest from the instant, because a local hour occurs twice when the clocks go back.
+     * DuckDB's date_trunc merges these two hours, and its time_bucket counts in UTC. Overloads by type would fail for an aggregate as the argument.
+     */
+    private static final String LOCAL_ROUNDING = """
+            $f(unit, t) AS CASE WHEN typeof(t) <> 'TIMESTAMP WITH TIME ZONE' THEN system.main.$f(unit, t)
+                ELSE cast_to_type(CASE WHEN $short AND isfinite(t::TIMESTAMPTZ)
+                    THEN make_timestamptz(epoch_us(t::TIMESTAMPTZ) - epoch_us(t::TIMESTAMP) + epoch_us(system.main.$f(unit, t::TIMESTAMP)))
+                    ELSE system.main.$f(unit, t::TIMESTAMP)::TIMESTAMPTZ END, system.main.$f(unit, t)) END""";
+
+    private static final String SHORT_PART =
+            "hour(system.main.date_trunc(unit, TIMESTAMP '2000-01-01 23:00:00')) = 23";
+    private static final String SHORT_WIDTH = "unit::INTERVAL <= INTERVAL 1 HOUR";
+    private static final String WITH_ORIGIN = ", (unit, t, origin) AS system.main.time_bucket(unit, t, origin)";
+
+    private static final String SIGNATURES = """
+            SELECT function_name, coalesce(return_type, 'T'), array_to_string([coalesce(p, 'T') FOR p IN parameter_types], ';')
+            FROM duckdb_functions() WHERE database_name = 'system' AND function_type <> 'table' AND function_name IN (%s)""";
+
+    private FunctionCatalog() {}
+
+    static void correctOverloads(Engine engine, Query query) {
+        for (String function : functions(query)) {
+            String rounding = LOCAL_ROUNDING.replace("$f", function);
+            switch (function) {
+                case "repeat" -> define(engine, REPEAT);
+                case "date_trunc", "datetrunc" -> defineUnlessUtc(engine, rounding.replace("$short", SHORT_PART));
+                case "time_bucket" -> defineUnlessUtc(engine, rounding.replace("$short", SHORT_WIDTH) + WITH_ORIGIN);
+                default -> {}
+            }
+        }
+    }
+
+    private static void defineUnlessUtc(Engine engine, String macro) {
+        if (!engine.texts("SELECT current_setting('TimeZone')").getFirst().endsWith("UTC")) {
+            define(engine, macro);
+        }
+    }
+
+    private static void define(Engine engine, String macro) {
+        engine.execute("CREATE OR REPLACE TEMP MACRO " + macro);
+    }
+
+    /** Takes about 0.1 s. */
+    static Signatures signatures(Engine engine, Query query) {
+        List<Signatures.Overload> overloads = new ArrayList<>();
+        String names = functions(query).stream().map(SqlText::literal).collect(Collectors.joining(", "));
+        if (!names.isEmpty()) {
+            engine.rows(
+                    SIGNATURES.formatted(names),
+                    row -> overloads.add(new Signatures.Overload(
+                            String.valueOf(row.get(0)),
+                            String.valueOf(row.get(1)),
+                            Splitter.on(';').omitEmptyStrings().splitToList(Strings.nullToEmpty(row.get(2))))));
+        }
+        return new Signatures(overloads);
+    }
+
+    private static Set<String> functions(Query query) {
+        return Set.copyOf(query.tree().findValuesAsText("function_name"));
+    }
+}

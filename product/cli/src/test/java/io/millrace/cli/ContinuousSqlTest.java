@@ -1,9 +1,9 @@
 package io.millrace.cli;
 
-import io.millrace.cli.command.Contexts;
 import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.command.Contexts;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.server.BrokerServer;
 import io.millrace.sql.continuous.Pipeline;
@@ -63,7 +63,8 @@ class ContinuousSqlTest {
 
     @BeforeAll
     static void start() throws IOException {
-        System.setProperty(Contexts.DIRECTORY_PROPERTY, files.resolve("contexts").toString());
+        System.setProperty(
+                Contexts.DIRECTORY_PROPERTY, files.resolve("contexts").toString());
         broker = InProcessCommands.broker(files.resolve("data"), Map.of("num.partitions", "1"));
         commands = InProcessCommands.of(broker);
         connection = Map.of("bootstrap.servers", InProcessCommands.address(broker));
@@ -102,7 +103,11 @@ class ContinuousSqlTest {
         String key = List.of("key", "value.shop AS key", "NULL AS key").get(random.nextInt(3));
         Pipeline first = filters
                 ? pipeline("SELECT " + key + ", value.n, value.shop" + rows, input, middle, 0)
-                : pipeline("SELECT value.shop AS key, value.shop, sum(value.n) AS n" + rows + " GROUP BY ALL", input, middle, 1);
+                : pipeline(
+                        "SELECT value.shop AS key, value.shop, sum(value.n) AS n" + rows + " GROUP BY ALL",
+                        input,
+                        middle,
+                        1);
         String sums = "value.shop, sum(value.n) AS n";
         Pipeline second = pipeline("SELECT " + sums + " FROM " + middle + " GROUP BY ALL", middle, output, 5);
 
@@ -125,7 +130,8 @@ class ContinuousSqlTest {
         RunningQuery last = run(withShortIdle(second));
         eventually(() -> assertThat(last.messages()).contains("Reading"));
         run(withShortIdle(first));
-        String window = "strftime(make_timestamp(epoch_ms(time) // 300000 * 300000000 + %d), '%%Y-%%m-%%dT%%H:%%M:%%SZ')";
+        String window =
+                "strftime(make_timestamp(epoch_ms(time) // 300000 * 300000000 + %d), '%%Y-%%m-%%dT%%H:%%M:%%SZ')";
         List<String> once = commands.run(
                         "sql --json",
                         "SELECT %s AS window_start, %s AS window_end, %s%s GROUP BY ALL"
@@ -141,7 +147,8 @@ class ContinuousSqlTest {
         commands.run("group reset " + output + " --from " + Instant.ofEpochMilli(resetMs));
         run(withShortIdle(second));
         String firstWindow = "{\"window_start\":\"" + Instant.ofEpochMilli(FIRST_MS + 15 * MINUTE_MS);
-        long repeated = once.stream().filter(row -> row.compareTo(firstWindow) > 0).count();
+        long repeated =
+                once.stream().filter(row -> row.compareTo(firstWindow) > 0).count();
         eventually(() -> assertThat(values(output)).hasSizeGreaterThanOrEqualTo(once.size() + (int) repeated));
         assertThat(values(output)).as("no window is written in part").hasSameElementsAs(once);
     }
@@ -174,7 +181,9 @@ class ContinuousSqlTest {
         assertThat(query.messages()).contains("Dead letters of this process so far: 3.");
 
         run(withShortIdle(sums));
-        eventually(() -> assertThat(values("sums")).map(row -> row.replaceFirst(".*:", "")).containsExactly("3}", "4}"));
+        eventually(() -> assertThat(values("sums"))
+                .map(row -> row.replaceFirst(".*:", ""))
+                .containsExactly("3}", "4}"));
         assertThat(read("rejected"))
                 .map(letter -> header(letter, "offset") + ' ' + header(letter, "reason") + ' ' + letter.value())
                 .containsExactly("1 failed {\"n\":\"x\"}", "2 undecodable {\"n", "5 late {\"n\":\"8\"}");
@@ -216,7 +225,9 @@ class ContinuousSqlTest {
         }
         commands.run(advice(commands.run(ExitCode.FAILED, command, copy.sql())));
         try (Admin admin = Admin.create(connection)) {
-            admin.createPartitions(Map.of("events", NewPartitions.increaseTo(3))).all().get();
+            admin.createPartitions(Map.of("events", NewPartitions.increaseTo(3)))
+                    .all()
+                    .get();
         }
         try (var informed = new KafkaProducer<>(connection, new StringSerializer(), new StringSerializer())) {
             informed.send(new ProducerRecord<>("events", 2, "k", "4")).get();
@@ -241,7 +252,8 @@ class ContinuousSqlTest {
     }
 
     private static Pipeline pipeline(String sql, String input, String output, int windowMinutes) {
-        return new Pipeline(input, output, output, sql, windowMinutes == 0 ? null : windows(windowMinutes, 3_600_000), null);
+        return new Pipeline(
+                input, output, output, sql, windowMinutes == 0 ? null : windows(windowMinutes, 3_600_000), null);
     }
 
     private static WindowRules windows(long minutes, long idleMs) {
@@ -273,7 +285,11 @@ class ContinuousSqlTest {
 
     private void awaitValues(String topic, List<String> expected) {
         eventually(() -> assertThat(values(topic))
-                .as(running.stream().map(RunningQuery::messages).toList().toString().replace("%", "%%"))
+                .as(running.stream()
+                        .map(RunningQuery::messages)
+                        .toList()
+                        .toString()
+                        .replace("%", "%%"))
                 .hasSizeGreaterThanOrEqualTo(expected.size()));
         assertThat(values(topic)).containsExactlyInAnyOrderElementsOf(expected);
     }

@@ -39,7 +39,11 @@ final class RunningQuery implements AutoCloseable {
                 temporary,
                 new Notices(messages::add));
         query = new ContinuousQuery(
-                pipeline, Query.parse(engine, pipeline.sql()), evaluation, clients, clients.consumer()::beginningOffsets);
+                pipeline,
+                Query.parse(engine, pipeline.sql()),
+                evaluation,
+                clients,
+                clients.consumer()::beginningOffsets);
         ended = CompletableFuture.runAsync(
                 () -> {
                     try (engine;

@@ -1,6 +1,5 @@
 package io.millrace.sql;
 
-import java.util.StringJoiner;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
@@ -9,6 +8,7 @@ import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.UnpairedSurrogates;
 import java.io.IOException;
 import java.math.BigDecimal;
+import java.util.StringJoiner;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the fields that a query uses from one JSON value, and compares them with their {@link Shape}. A null shape stands for a part that needs no type. */

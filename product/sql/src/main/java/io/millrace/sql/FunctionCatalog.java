@@ -1,7 +1,7 @@
 package io.millrace.sql;
 
-import com.google.common.base.Strings;
 import com.google.common.base.Splitter;
+import com.google.common.base.Strings;
 import io.millrace.sql.syntax.Signatures;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,8 +10,11 @@ import java.util.stream.Collectors;
 
 /** Reads the signatures of the functions that a query calls, and replaces the few overloads of DuckDB that give wrong results. */
 final class FunctionCatalog {
-    /** Of the functions of text, only repeat takes an untyped argument for a BLOB, which would turn the text beside it into bytes. */
-    private static final String REPEAT = "repeat(s \"NULL\", n) AS NULL, (s, n) AS system.main.repeat(s, n)";
+    /**
+     * Of the functions of text, only repeat takes an untyped argument for a BLOB, which would turn the text beside it into bytes. The constant fits
+     * a list, and makes an untyped argument text.
+     */
+    private static final String REPEAT = "repeat(s, n) AS system.main.repeat(CASE WHEN true THEN s ELSE '[]' END, n)";
 
     /**
      * Rounds down in the local time. Up to an hour, it subtracts the rest from the instant, because a local hour occurs twice when the clocks go back.
@@ -23,8 +26,7 @@ final class FunctionCatalog {
                     THEN make_timestamptz(epoch_us(t::TIMESTAMPTZ) - epoch_us(t::TIMESTAMP) + epoch_us(system.main.$f(unit, t::TIMESTAMP)))
                     ELSE system.main.$f(unit, t::TIMESTAMP)::TIMESTAMPTZ END, system.main.$f(unit, t)) END""";
 
-    private static final String SHORT_PART =
-            "hour(system.main.date_trunc(unit, TIMESTAMP '2000-01-01 23:00:00')) = 23";
+    private static final String SHORT_PART = "hour(system.main.date_trunc(unit, TIMESTAMP '2000-01-01 23:00:00')) = 23";
     private static final String SHORT_WIDTH = "unit::INTERVAL <= INTERVAL 1 HOUR";
     private static final String WITH_ORIGIN = ", (unit, t, origin) AS system.main.time_bucket(unit, t, origin)";
 

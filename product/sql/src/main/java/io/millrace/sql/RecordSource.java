@@ -1,8 +1,8 @@
 package io.millrace.sql;
 
-import java.util.function.Predicate;
 import java.util.Collection;
 import java.util.Iterator;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,5 @@
 package io.millrace.sql;
 
-import java.util.Set;
-import java.util.function.Function;
 import com.google.common.collect.Lists;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
@@ -11,6 +9,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;

@@ -16,10 +16,7 @@ public record ResultColumn(String name, String type) {
 
     /** The value for {@code to_json}, which by itself writes NaN without quotes, and times and bytes in notations of its own. */
     public String forJson() {
-        return convert(
-                SqlText.identifier(name),
-                type,
-                ResultColumn::forJson);
+        return convert(SqlText.identifier(name), type, ResultColumn::forJson);
     }
 
     private static String forJson(String value, String type) {
@@ -29,7 +26,8 @@ public record ResultColumn(String name, String type) {
         }
         String others = SqlText.identifier(Shape.OTHER_FIELDS);
         if (type.startsWith("STRUCT(") && arguments(type).contains(others + " JSON")) {
-            // A null in the patch removes its field. That hides the field for the others, and named fields without values.
+            // A null in the patch removes its field. That hides the field for the others, and named fields without
+            // values.
             return "CASE WHEN %1$s IS NOT NULL THEN json_merge_patch((%1$s).%2$s, to_json(struct_update(%1$s, %2$s := NULL))) END"
                     .formatted(value, others);
         }

@@ -1,20 +1,19 @@
 package io.millrace.sql;
 
+import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.FieldRoles.Role;
-import java.util.Comparator;
-import java.util.function.Supplier;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
-import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -277,7 +276,8 @@ final class Shape {
             return structType(typing, warnings);
         }
         if (kind == Traits.LIST || (kind == 0 && items != null)) {
-            return (items == null ? absentType(ownName(), true, typing, Set.of()) : items.type(typing, warnings)) + "[]";
+            return (items == null ? absentType(ownName(), true, typing, Set.of()) : items.type(typing, warnings))
+                    + "[]";
         }
         return kind == 0
                 ? absentType(ownName(), isElement(), typing, Set.of())
@@ -298,7 +298,8 @@ final class Shape {
         return roles.has(field, Role.TEXT)
                 && switch (kind) {
                     case Traits.NUMBER, Traits.BOOLEAN -> true;
-                    case Traits.OBJECT -> !needsObject() && roles.nestedFields(field).isEmpty();
+                    case Traits.OBJECT ->
+                        !needsObject() && roles.nestedFields(field).isEmpty();
                     case Traits.LIST ->
                         isElement() || !(roles.has(field, Role.LIST) || roles.has(field, Role.MAY_BE_LIST));
                     default -> false;
@@ -332,7 +333,7 @@ final class Shape {
     private static String absentType(String field, boolean isElement, Typing typing, Set<String> outer) {
         FieldRoles roles = typing.roles();
         Set<String> nested = outer.contains(field) ? Set.of() : roles.nestedFields(field);
-        String type = Stream.of(Role.DATE, Role.TIMESTAMP, Role.TIMESTAMPTZ)
+        String type = Stream.of(Role.DATE, Role.TIMESTAMP, Role.TIMESTAMPTZ, Role.VARCHAR)
                 .filter(role -> roles.has(field, role))
                 .map(Role::name)
                 .findFirst()
@@ -344,7 +345,8 @@ final class Shape {
                     .map(inner -> SqlText.identifier(inner) + ' ' + absentType(inner, false, typing, around))
                     .collect(Collectors.joining(", ", "STRUCT(", ")"));
         }
-        boolean isList = roles.has(field, Role.LIST) || (roles.has(field, Role.MAY_BE_LIST) && !type.equals(typing.unknown()));
+        boolean isList =
+                roles.has(field, Role.LIST) || (roles.has(field, Role.MAY_BE_LIST) && !type.equals(typing.unknown()));
         return isList && !isElement ? type + "[]" : type;
     }
 
@@ -364,14 +366,16 @@ final class Shape {
         }
         if (hasOtherFields) {
             warnings.accept(path() + " has too many different fields, so only those that the query names have types."
-                    + " The others are JSON, which Parquet files and to_json show as the field '" + OTHER_FIELDS + "'.");
+                    + " The others are JSON, which Parquet files and to_json show as the field '" + OTHER_FIELDS
+                    + "'.");
         }
         if (Traits.has(traits, Traits.WIDE)) {
             warnings.accept(path() + " is JSON text, because it has too many different fields.");
         } else if (Traits.isMixed(traits)) {
             warnings.accept(path() + " is compared and sorted as text, because it has " + Traits.describe(traits)
                     + " (see " + firstConflict + "). TRY_CAST converts it.");
-        } else if (Traits.has(traits, Traits.EXACT) && type(Typing.of(""), warnings).equals("DOUBLE")) {
+        } else if (Traits.has(traits, Traits.EXACT)
+                && type(Typing.of(""), warnings).equals("DOUBLE")) {
             warnings.accept(path() + " is rounded to DOUBLE, because no DECIMAL holds all its numbers.");
         } else if (Traits.has(traits, Traits.NANOSECONDS | Traits.DISTANT)) {
             warnings.accept(path() + " is truncated to microseconds, because it has years before 1678 or after 2261.");

@@ -1,11 +1,11 @@
 package io.millrace.sql;
 
 import com.google.common.base.CharMatcher;
-import java.util.concurrent.atomic.LongAdder;
 import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.FieldRoles.Role;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -84,8 +84,9 @@ final class TextContents {
     Optional<String> warning(String path, String name, FieldRoles roles) {
         boolean isOrdered = roles.has(name, Role.ORDERED);
         if (hasManyNumbers() && isOrdered) {
-            return Optional.of(path + " is text with numbers such as '" + firstNumber + "', so '9' counts as more than '10'."
-                    + " Write " + path + "::DOUBLE, or use TRY_CAST if some values are not numbers.");
+            return Optional.of(
+                    path + " is text with numbers such as '" + firstNumber + "', so '9' counts as more than '10'."
+                            + " Write " + path + "::DOUBLE, or use TRY_CAST if some values are not numbers.");
         }
         String first = firstTime.get();
         if (first == null || !(isOrdered || roles.has(name, Role.MATCHED))) {
@@ -95,7 +96,9 @@ final class TextContents {
                 .or(() -> roles.comparedTexts(name).stream()
                         .filter(text -> TIME.matcher(text).matches() && !haveSameLayout(first, text))
                         .findFirst())
-                .or(() -> roles.boundingDays(name).stream().filter(_ -> OFFSET.matcher(first).matches()).findFirst())
+                .or(() -> roles.boundingDays(name).stream()
+                        .filter(_ -> OFFSET.matcher(first).matches())
+                        .findFirst())
                 .map(other -> path + " is text, so times such as '" + first + "' and '" + other
                         + "' are compared letter by letter. Write " + path + "::TIMESTAMPTZ.");
     }

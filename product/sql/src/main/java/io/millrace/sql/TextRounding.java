@@ -105,8 +105,11 @@ final class TextRounding {
             JsonNode constant = operand.at("/value/value");
             if (decimalPlaces(constant)
                     > cast.at("/return_type/type_info/scale").asInt()) {
-                throw new QueryException(QueryException.Kind.MISTYPED, "Conversion Error: '" + constant.asText() + "' would be rounded to fit a "
-                        + type + ". Write " + constant.asText().strip() + " without quotes.", null);
+                throw new QueryException(
+                        QueryException.Kind.MISTYPED,
+                        "Conversion Error: '" + constant.asText() + "' would be rounded to fit a " + type + ". Write "
+                                + constant.asText().strip() + " without quotes.",
+                        null);
             }
             if (operand.at("/return_type/id").asText().equals("VARCHAR") && compared.contains(cast)) {
                 warnings.add("The query compares text" + name(operand)

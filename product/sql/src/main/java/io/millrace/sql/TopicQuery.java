@@ -1,14 +1,14 @@
 package io.millrace.sql;
 
-import io.millrace.sql.syntax.FieldRoles;
-import java.util.function.Supplier;
 import com.google.common.base.Suppliers;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.sql.syntax.FieldRoles;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Runs a query on the records of its topics, any number of times. It owns the views of these topics in its engine. For one thread, except for the progress. */

@@ -1,10 +1,9 @@
 package io.millrace.sql;
 
-import io.millrace.sql.syntax.FieldRoles;
-import java.util.function.Supplier;
 import com.google.common.base.Throwables;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
+import io.millrace.sql.syntax.FieldRoles;
 import java.io.Serial;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -14,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

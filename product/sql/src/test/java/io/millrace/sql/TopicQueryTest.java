@@ -1,8 +1,5 @@
 package io.millrace.sql;
 
-import java.time.Instant;
-import java.util.Map;
-import java.util.stream.Collectors;
 import static io.millrace.sql.TestTopics.utf8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -12,8 +9,11 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
@@ -279,6 +279,7 @@ class TopicQueryTest {
     void treatsAbsentFieldsAsNull() {
         expect("SELECT sum(value.a.b), max(sha256(value.c)) FROM empty WHERE value.d > 1", ",");
         topics.values("t", "{'a':1}");
+        expect("SELECT repeat(max(value.a::VARCHAR), 2), repeat(max(value.s), 2) FROM t", "11,");
         expect("SELECT count(*) FROM t WHERE value.typo > 1", "0");
         expectWarning("value.typo is NULL");
     }
@@ -372,7 +373,9 @@ class TopicQueryTest {
         expect(
                 "SELECT date_trunc('day', max(time) OVER ()), date_trunc('day', INTERVAL 30 DAY), typeof(time_bucket('1 day', time::DATE)) FROM t LIMIT 1",
                 "2025-10-26T00:00:00+02:00,30 days,DATE");
-        expect("SELECT date_trunc('day', time) AS d, count(*) FROM t GROUP BY date_trunc('day', time)", "2025-10-26T00:00:00+02:00,25");
+        expect(
+                "SELECT date_trunc('day', time) AS d, count(*) FROM t GROUP BY date_trunc('day', time)",
+                "2025-10-26T00:00:00+02:00,25");
         topics.engine.execute("SET TimeZone = 'Asia/Kolkata'");
         expect("SELECT min(time_bucket(INTERVAL 1 HOUR, time)) FROM t", "2025-10-26T03:00:00+05:30");
     }

@@ -1,6 +1,5 @@
 package io.millrace.cli.group;
 
-import java.util.Optional;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
@@ -18,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -99,7 +99,8 @@ final class GroupResetCommand extends AdminCommand {
         boolean isShareGroup = isShareGroup(admin);
         Map<TopicPartition, Long> offsets =
                 file == null ? offsetsAtStart(admin, isShareGroup) : withinLogs(admin, OffsetsFile.read(file));
-        Map<TopicPartition, String> metadata = onlyOutOfRange ? outOfRange(admin, isShareGroup, offsets.keySet()) : Map.of();
+        Map<TopicPartition, String> metadata =
+                onlyOutOfRange ? outOfRange(admin, isShareGroup, offsets.keySet()) : Map.of();
         if (onlyOutOfRange) {
             offsets.keySet().retainAll(metadata.keySet());
         }
@@ -112,7 +113,8 @@ final class GroupResetCommand extends AdminCommand {
     /** Returns the metadata of each offset outside its log. It is kept, because a continuous query has the state of its windows there. */
     private Map<TopicPartition, String> outOfRange(Admin admin, boolean isShareGroup, Set<TopicPartition> partitions) {
         if (isShareGroup) {
-            throw CliException.usage("'" + group + "' is a share group, which passes deleted records by itself. Leave out --out-of-range.");
+            throw CliException.usage("'" + group
+                    + "' is a share group, which passes deleted records by itself. Leave out --out-of-range.");
         }
         Map<TopicPartition, OffsetAndMetadata> committed =
                 await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
@@ -191,13 +193,18 @@ final class GroupResetCommand extends AdminCommand {
                 .toList();
     }
 
-    private void reset(Admin admin, boolean isShareGroup, Map<TopicPartition, Long> offsets, Map<TopicPartition, String> metadata) {
+    private void reset(
+            Admin admin,
+            boolean isShareGroup,
+            Map<TopicPartition, Long> offsets,
+            Map<TopicPartition, String> metadata) {
         try {
             if (isShareGroup) {
                 await(admin.alterShareGroupOffsets(group, offsets).all());
             } else {
                 Map<TopicPartition, OffsetAndMetadata> committed = new HashMap<>();
-                offsets.forEach((partition, offset) -> committed.put(partition, new OffsetAndMetadata(offset, metadata.getOrDefault(partition, ""))));
+                offsets.forEach((partition, offset) ->
+                        committed.put(partition, new OffsetAndMetadata(offset, metadata.getOrDefault(partition, ""))));
                 await(admin.alterConsumerGroupOffsets(group, committed).all());
             }
         } catch (GroupNotEmptyException | UnknownMemberIdException e) {

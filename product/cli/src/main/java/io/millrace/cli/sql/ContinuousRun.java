@@ -1,10 +1,5 @@
 package io.millrace.cli.sql;
 
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.Instant;
-import org.jspecify.annotations.Nullable;
-import io.millrace.sql.continuous.WindowRules;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
@@ -21,8 +16,13 @@ import io.millrace.sql.continuous.ContinuousQuery;
 import io.millrace.sql.continuous.Evaluation;
 import io.millrace.sql.continuous.Notices;
 import io.millrace.sql.continuous.Pipeline;
+import io.millrace.sql.continuous.WindowRules;
 import java.io.PrintWriter;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
 import org.apache.kafka.clients.admin.Admin;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a continuous query until Ctrl-C. */
 record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecoding decoding, PrintWriter err) {
@@ -39,7 +39,7 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
                 engine,
                 decoding,
                 options.skipUndecodable,
-pipeline.deadLetters() != null,
+                pipeline.deadLetters() != null,
                 options.limits.temporaryDirectory(),
                 new Notices(this::tell));
         ClientOptions client = options.client;

@@ -117,9 +117,7 @@ public final class SqlCommand extends CliCommand {
             return new QueryRun(this, engine, query, decoding, out(), err()).run();
         } catch (QueryException e) {
             throw new CliException(
-                    e.isMistake() ? ExitCode.USAGE : ExitCode.FAILED,
-                    RegistryFailures.sentence(e.getMessage()),
-                    e);
+                    e.isMistake() ? ExitCode.USAGE : ExitCode.FAILED, RegistryFailures.sentence(e.getMessage()), e);
         } catch (UncheckedIOException e) {
             throw RegistryFailures.explain(Objects.requireNonNull(e.getCause()));
         }

@@ -45,7 +45,8 @@ final class ClientFailures {
                 "Not authorized: the query needs Write on the transactional ids with the prefix "
                         + pipeline.transactionalIdPrefix() + ". See: millrace acl add --help";
             case InvalidRecordException _, RecordTooLargeException _, InvalidTimestampException _ ->
-                "The topic '" + pipeline.output() + (pipeline.deadLetters() == null ? "" : "' or '" + pipeline.deadLetters())
+                "The topic '" + pipeline.output()
+                        + (pipeline.deadLetters() == null ? "" : "' or '" + pipeline.deadLetters())
                         + "' rejects a row (" + cause.getMessage()
                         + "). Change the query or the topic's configuration, and start it again with the same --group.";
             default -> null;

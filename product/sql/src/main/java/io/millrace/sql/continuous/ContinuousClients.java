@@ -1,11 +1,11 @@
 package io.millrace.sql.continuous;
 
-import java.util.List;
+import com.google.common.collect.Maps;
 import io.millrace.sql.continuous.assign.SharedPartitionsAssignor;
 import io.millrace.sql.continuous.assign.SingleOwnerAssignor;
-import com.google.common.collect.Maps;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -45,7 +45,8 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
                 "classic",
                 ConsumerConfig.PARTITION_ASSIGNMENT_STRATEGY_CONFIG,
                 (pipeline.windows() == null ? SharedPartitionsAssignor.class : SingleOwnerAssignor.class).getName(),
-SharedPartitionsAssignor.QUERY_CONFIG, pipeline.queryHash(),
+                SharedPartitionsAssignor.QUERY_CONFIG,
+                pipeline.queryHash(),
                 ConsumerConfig.ISOLATION_LEVEL_CONFIG,
                 "read_committed",
                 ConsumerConfig.AUTO_OFFSET_RESET_CONFIG,

@@ -1,10 +1,8 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.sql.QueryException;
-import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
-import org.apache.kafka.common.errors.InterruptException;
 import com.google.common.collect.Maps;
 import io.millrace.sql.Query;
+import io.millrace.sql.QueryException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +21,8 @@ import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.InconsistentGroupProtocolException;
+import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /** Follows the input as a member of its group, and starts again from the committed state after each rebalance or temporary failure. */
@@ -47,7 +47,11 @@ public final class ContinuousQuery {
      * @throws QueryException if the query cannot run continuously
      */
     public ContinuousQuery(
-            Pipeline pipeline, Query query, Evaluation evaluation, ContinuousClients clients, Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from) {
+            Pipeline pipeline,
+            Query query,
+            Evaluation evaluation,
+            ContinuousClients clients,
+            Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from) {
         this.pipeline = pipeline;
         this.clients = clients;
         this.consumer = clients.consumer();
@@ -110,8 +114,9 @@ public final class ContinuousQuery {
             throw QueryException.failed(pipeline.foreignMembers(), refusal);
         }
         isAwaitingOtherQuery = true;
-        notices.role("Waiting: the group '" + pipeline.group() + "' runs another query, or an older version of Millrace,"
-                + " which still writes all rows. This process takes over when you have stopped those processes.");
+        notices.role(
+                "Waiting: the group '" + pipeline.group() + "' runs another query, or an older version of Millrace,"
+                        + " which still writes all rows. This process takes over when you have stopped those processes.");
         try {
             Thread.sleep(RETRY_PAUSE);
         } catch (InterruptedException e) {

@@ -1,11 +1,11 @@
 package io.millrace.sql.continuous;
 
 import com.google.common.base.Ascii;
+import io.millrace.sql.QueryException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import io.millrace.sql.QueryException;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
@@ -32,7 +32,9 @@ record DeadLetter(ConsumerRecord<byte[], byte[]> source, Cause cause) {
         /** For an undecodable record, it leaves out the advice on options of the command. */
         static Cause of(QueryException failure) {
             return failure.kind() == QueryException.Kind.UNDECODABLE && failure.getCause() != null
-                    ? new Cause(Reason.UNDECODABLE, String.valueOf(failure.getCause().getMessage()))
+                    ? new Cause(
+                            Reason.UNDECODABLE,
+                            String.valueOf(failure.getCause().getMessage()))
                     : new Cause(Reason.FAILED, String.valueOf(failure.getMessage()));
         }
     }

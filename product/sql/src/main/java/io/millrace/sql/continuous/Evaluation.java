@@ -13,7 +13,12 @@ import java.nio.file.Path;
  * @param hasDeadLetters a record for which the query fails becomes a dead letter, also an undecodable one
  */
 public record Evaluation(
-        Engine engine, RecordDecoding decoding, boolean skipsUndecodable, boolean hasDeadLetters, Path temporaryDirectory, Notices notices) {
+        Engine engine,
+        RecordDecoding decoding,
+        boolean skipsUndecodable,
+        boolean hasDeadLetters,
+        Path temporaryDirectory,
+        Notices notices) {
     TopicQuery prepare(Query query) {
         engine.execute("SET threads = 1"); // the order of rows and the rounding of sums are then the same in every run
         return new TopicQuery(engine, query, decoding, skipsUndecodable && !hasDeadLetters);
@@ -41,7 +46,9 @@ public record Evaluation(
                 : QueryException.failed(
                         "The query fails at " + place + ". "
                                 + String.valueOf(cause.getMessage()).replaceFirst("[.\\s]+$", "")
-                                + (cause.dependsOnRecords() ? ". Correct it, for example with TRY_CAST, or add --dead-letters TOPIC. Then start" : ". Start")
+                                + (cause.dependsOnRecords()
+                                        ? ". Correct it, for example with TRY_CAST, or add --dead-letters TOPIC. Then start"
+                                        : ". Start")
                                 + " it again with the same --group.",
                         cause);
     }

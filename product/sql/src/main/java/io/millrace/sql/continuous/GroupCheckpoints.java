@@ -1,8 +1,7 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.sql.continuous.chain.UpstreamQuery;
-import org.jspecify.annotations.Nullable;
 import io.millrace.sql.QueryException;
+import io.millrace.sql.continuous.chain.UpstreamQuery;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores checkpoints in the metadata of committed offsets, as in {@code millrace-sql/1 into=counts window=60000 query=1f0c22ab partitions=0
@@ -18,9 +18,10 @@ import org.apache.kafka.common.TopicPartition;
  */
 final class GroupCheckpoints {
     private static final String PREFIX = "millrace-sql/";
-    private static final Pattern FORMAT = Pattern.compile(PREFIX
-            + "1 into=(?<into>\\S+) window=(?<window>\\d{1,18}) query=(?<query>\\w+) partitions=\\d+ offset=(?<offset>\\d{1,18})"
-            + " time=(?<time>\\d{1,18}) written=(?<written>\\d{1,18}) counted=(?<counted>\\d{1,18}) dropped=(?<dropped>\\d{1,18})");
+    private static final Pattern FORMAT = Pattern.compile(
+            PREFIX
+                    + "1 into=(?<into>\\S+) window=(?<window>\\d{1,18}) query=(?<query>\\w+) partitions=\\d+ offset=(?<offset>\\d{1,18})"
+                    + " time=(?<time>\\d{1,18}) written=(?<written>\\d{1,18}) counted=(?<counted>\\d{1,18}) dropped=(?<dropped>\\d{1,18})");
 
     private final Pipeline pipeline;
     private final long windowMs;
@@ -114,7 +115,8 @@ final class GroupCheckpoints {
                 new OffsetAndMetadata(
                         at.offset(),
                         PREFIX + "1 into=" + pipeline.output() + " window=" + windowMs + " query=" + queryHash
-                                + " partitions=0 offset=" + at.offset() + " time=" + at.timeMs() + " written=" + at.writtenUntilMs()
+                                + " partitions=0 offset=" + at.offset() + " time=" + at.timeMs() + " written="
+                                + at.writtenUntilMs()
                                 + " counted=" + at.countedUntil() + " dropped=" + at.dropped())));
         return offsets;
     }

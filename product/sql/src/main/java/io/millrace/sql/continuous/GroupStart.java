@@ -82,7 +82,10 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
         Map<TopicPartition, Long> firsts = new HashMap<>();
         Map<TopicPartition, Long> ends = new HashMap<>();
         clients.consumer().endOffsets(beginnings.keySet()).forEach((partition, end) -> {
-            long offset = Math.min(end, starts.getOrDefault(partition.partition(), QueryCheckpoint.at(0)).offset());
+            long offset = Math.min(
+                    end,
+                    starts.getOrDefault(partition.partition(), QueryCheckpoint.at(0))
+                            .offset());
             firsts.put(partition, Math.max(beginnings.getOrDefault(partition, 0L), offset - LOOK_BACK_OFFSETS));
             ends.put(partition, offset);
         });

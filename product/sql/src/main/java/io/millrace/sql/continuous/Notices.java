@@ -76,7 +76,8 @@ public final class Notices {
     void deadLetters(long count, DeadLetter last) {
         deadLetters += count;
         String message = "Dead letters of this process so far: " + deadLetters + ". The last is offset "
-                + last.source().offset() + " of partition " + last.source().partition() + ": " + last.cause().message();
+                + last.source().offset() + " of partition " + last.source().partition() + ": "
+                + last.cause().message();
         add(Kind.DEAD_LETTERS, () -> message);
     }
 

@@ -1,11 +1,11 @@
 package io.millrace.sql.continuous;
 
 import java.util.HashMap;
-import java.util.stream.Stream;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.ConfigResource;
@@ -34,7 +34,7 @@ final class OutputTopic {
         return config(clients, topic)
                 .map(config -> {
                     boolean expires = deletes(config)
- && config.get("message.timestamp.type").value().equals("CreateTime");
+                            && config.get("message.timestamp.type").value().equals("CreateTime");
                     return expires ? retentionMs(config) : -1;
                 })
                 .orElse(DEFAULT_RETENTION_MS);

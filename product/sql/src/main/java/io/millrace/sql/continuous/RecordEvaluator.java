@@ -1,9 +1,5 @@
 package io.millrace.sql.continuous;
 
-import java.util.Objects;
-import io.millrace.sql.edit.UnchangedFields;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.sql.DecodedRecord;
 import io.millrace.sql.Query;
@@ -15,12 +11,16 @@ import io.millrace.sql.ResultRows;
 import io.millrace.sql.TableUse;
 import io.millrace.sql.TopicQuery;
 import io.millrace.sql.WarningKind;
+import io.millrace.sql.edit.UnchangedFields;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -51,7 +51,7 @@ final class RecordEvaluator {
                     cells.get(2),
                     cells.get(3),
                     plan.withoutPlaceholders(cells.getLast()),
- cells.subList(4, cells.size() - 1));
+                    cells.subList(4, cells.size() - 1));
         }
     }
 
@@ -148,7 +148,9 @@ final class RecordEvaluator {
         }
         for (int i = 0; i < plan.edits().size(); i++) {
             String before = plan.withoutPlaceholders(row.before().get(i));
-            value = before == null ? value : UnchangedFields.restore(plan.edits().get(i), value, before, original);
+            value = before == null
+                    ? value
+                    : UnchangedFields.restore(plan.edits().get(i), value, before, original);
         }
         return value;
     }
@@ -175,7 +177,8 @@ final class RecordEvaluator {
     }
 
     /** After a failure, halves the records until it finds those that cause it. A mistake of types holds for all of them. */
-    private List<Row> evaluateOrBlame(String types, List<ConsumerRecord<byte[], byte[]>> records, List<DeadLetter> failed) {
+    private List<Row> evaluateOrBlame(
+            String types, List<ConsumerRecord<byte[], byte[]>> records, List<DeadLetter> failed) {
         try {
             return evaluate(types, records);
         } catch (QueryException e) {

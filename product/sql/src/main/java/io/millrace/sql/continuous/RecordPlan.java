@@ -1,7 +1,5 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.sql.edit.ValueEdit;
-import java.util.ArrayList;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -10,6 +8,8 @@ import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.TableUse;
+import io.millrace.sql.edit.ValueEdit;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param editsValue the value of the output is that of the input with changed fields, so a tombstone stays one
  * @param edits the columns that derive from a part of the value. For each, the column {@link #before} has that part unchanged
  */
-record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFields, boolean editsValue, List<ValueEdit> edits) {
+record RecordPlan(
+        Query query, Set<String> copied, Set<List<String>> impliedFields, boolean editsValue, List<ValueEdit> edits) {
     static final String PREFIX = "millrace:";
 
     /** A field that turns a tombstone or an empty object into a STRUCT. */
@@ -87,7 +88,8 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
                         ? EDITS.contains(item.path("function_name").asText())
                         : item.path("relation_name").asText().equalsIgnoreCase(RowEncoding.VALUE)
                                 && !item.path("replace_list").isEmpty());
-        return new RecordPlan(new Query(query.text(), query.tree(), tables), copied, impliedFields(items), editsValue, edits);
+        return new RecordPlan(
+                new Query(query.text(), query.tree(), tables), copied, impliedFields(items), editsValue, edits);
     }
 
     static String before(int edit) {
@@ -97,7 +99,8 @@ record RecordPlan(Query query, Set<String> copied, Set<List<String>> impliedFiel
     /** Returns false if a join or {@code unnest} can turn a record into several rows. */
     boolean hasOneRowPerRecord() {
         return !query.tree().at("/from_table/type").asText().equals("JOIN")
-                && query.tree().findValuesAsText("function_name").stream().noneMatch(name -> name.matches("unnest|unlist|generate_subscripts|regexp_split_to_table"));
+                && query.tree().findValuesAsText("function_name").stream()
+                        .noneMatch(name -> name.matches("unnest|unlist|generate_subscripts|regexp_split_to_table"));
     }
 
     @Nullable

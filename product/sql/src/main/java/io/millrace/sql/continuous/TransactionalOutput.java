@@ -1,7 +1,7 @@
 package io.millrace.sql.continuous;
 
-import java.util.Objects;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -26,7 +26,8 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
     private long beginMs;
     private boolean inTransaction;
 
-    TransactionalOutput(Producer<byte[], byte[]> producer, Pipeline pipeline, RetentionWarning retention, Notices notices) {
+    TransactionalOutput(
+            Producer<byte[], byte[]> producer, Pipeline pipeline, RetentionWarning retention, Notices notices) {
         this.producer = producer;
         this.pipeline = pipeline;
         this.topic = pipeline.output();

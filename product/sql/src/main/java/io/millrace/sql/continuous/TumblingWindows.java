@@ -1,7 +1,7 @@
 package io.millrace.sql.continuous;
 
-import io.millrace.sql.continuous.chain.UpstreamWatermark;
 import com.google.common.collect.Maps;
+import io.millrace.sql.continuous.chain.UpstreamWatermark;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;

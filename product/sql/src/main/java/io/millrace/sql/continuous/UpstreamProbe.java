@@ -1,7 +1,5 @@
 package io.millrace.sql.continuous;
 
-import java.util.Optional;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import com.google.common.collect.Maps;
 import io.millrace.sql.continuous.chain.UpstreamQuery;
 import io.millrace.sql.continuous.chain.UpstreamWatermark;
@@ -13,12 +11,14 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
@@ -152,7 +152,8 @@ final class UpstreamProbe {
                         .allTopicNames())
                 .forEach((name, description) -> description
                         .partitions()
-                        .forEach(each -> partitions.put(new TopicPartition(name, each.partition()), OffsetSpec.latest())));
+                        .forEach(each ->
+                                partitions.put(new TopicPartition(name, each.partition()), OffsetSpec.latest())));
         Map<String, Map<Integer, Long>> ends = new HashMap<>();
         ContinuousClients.await(admin.listOffsets(partitions, new ListOffsetsOptions().timeoutMs(TIMEOUT_MS))
                         .all())

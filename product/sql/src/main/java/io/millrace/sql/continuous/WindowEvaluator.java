@@ -1,9 +1,5 @@
 package io.millrace.sql.continuous;
 
-import java.util.function.Consumer;
-import java.util.HashMap;
-import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerRecord;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
@@ -16,8 +12,12 @@ import io.millrace.sql.WarningKind;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Runs a query on the records of one window, with the types of these records only. */
 final class WindowEvaluator {
@@ -58,12 +58,16 @@ final class WindowEvaluator {
             query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
             evaluation.notices().skipped(query);
         }
-        evaluation.engine().rows("FROM " + ROWS, row -> output.send(
-                0,
-                startMs,
-                RowEncoding.bytes(row.get(0)),
-                RowEncoding.bytes(RecordPlan.removePlaceholders(row.get(1))),
-                RowEncoding.headers(row.get(2))));
+        evaluation
+                .engine()
+                .rows(
+                        "FROM " + ROWS,
+                        row -> output.send(
+                                0,
+                                startMs,
+                                RowEncoding.bytes(row.get(0)),
+                                RowEncoding.bytes(RecordPlan.removePlaceholders(row.get(1))),
+                                RowEncoding.headers(row.get(2))));
     }
 
     /**
@@ -112,7 +116,8 @@ final class WindowEvaluator {
         return failing;
     }
 
-    private void blame(List<ConsumerRecord<byte[], byte[]>> records, Runnable work, Map<Place, DeadLetter.Cause> failing) {
+    private void blame(
+            List<ConsumerRecord<byte[], byte[]>> records, Runnable work, Map<Place, DeadLetter.Cause> failing) {
         try {
             evaluate(RecordSource.of(records), work);
         } catch (QueryException e) {
@@ -140,8 +145,7 @@ final class WindowEvaluator {
         } catch (QueryException e) {
             String message = String.valueOf(e.getMessage());
             List<String> missing = impliedFields.stream()
-                    .filter(path -> e.isMistake()
-                            && !table.paths().contains(path))
+                    .filter(path -> e.isMistake() && !table.paths().contains(path))
                     .filter(path -> path.getLast().equals(RecordPlan.PLACEHOLDER)
                             || message.contains(SqlText.identifier(path.getLast())))
                     .min(Comparator.comparing(path -> path.getLast().equals(RecordPlan.PLACEHOLDER)))
@@ -163,7 +167,9 @@ final class WindowEvaluator {
         List<ResultColumn> fields = new ArrayList<>(rows.columns());
         String key = RowEncoding.take(fields, RowEncoding.KEY);
         String headers = RowEncoding.take(fields, RowEncoding.HEADERS);
-        evaluation.engine().execute("CREATE OR REPLACE TEMP TABLE %s AS SELECT %s::VARCHAR AS k, %s AS v, %s::VARCHAR AS h FROM %s"
-                .formatted(ROWS, key, ResultRows.jsonObject(fields), headers, rows.relation()));
+        evaluation
+                .engine()
+                .execute("CREATE OR REPLACE TEMP TABLE %s AS SELECT %s::VARCHAR AS k, %s AS v, %s::VARCHAR AS h FROM %s"
+                        .formatted(ROWS, key, ResultRows.jsonObject(fields), headers, rows.relation()));
     }
 }

@@ -92,7 +92,9 @@ final class WindowRecords implements RecordSource, AutoCloseable {
                         next.headers().toArray());
             }
             FileChannel file = files.acquire();
-            partition.spilled().add(new Chunk(file, file.position(), batch.build().writeFullyTo(file)));
+            partition
+                    .spilled()
+                    .add(new Chunk(file, file.position(), batch.build().writeFullyTo(file)));
         }
     }
 

@@ -1,8 +1,8 @@
 package io.millrace.sql.continuous;
 
 import io.millrace.sql.QueryException;
-import java.util.ArrayList;
 import io.millrace.system.Amounts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -56,7 +56,8 @@ final class WindowStage implements Stage {
         this.clients = clients;
         this.partitions = clients.consumer().assignment();
         this.probe = new EndProbe(clients.admin(), partitions);
-        this.upstream = new UpstreamProbe(clients.admin(), partitions.iterator().next().topic(), rules, evaluation.notices());
+        this.upstream =
+                new UpstreamProbe(clients.admin(), partitions.iterator().next().topic(), rules, evaluation.notices());
         this.files = new SpillFiles(evaluation.temporaryDirectory());
         this.windows = new TumblingWindows(rules, starts);
         this.written = starts;
@@ -108,8 +109,15 @@ final class WindowStage implements Stage {
                 heapBytes += Stage.heapBytes(entry);
             }
             case LATE ->
-                dropped(entry, DeadLetter.Reason.LATE, "came after its window had closed. A longer --grace or --idle waits for such records.");
-            case INVALID_TIME -> dropped(entry, DeadLetter.Reason.INVALID_TIME, "has no time, or is over an hour ahead. Check the producer's clock.");
+                dropped(
+                        entry,
+                        DeadLetter.Reason.LATE,
+                        "came after its window had closed. A longer --grace or --idle waits for such records.");
+            case INVALID_TIME ->
+                dropped(
+                        entry,
+                        DeadLetter.Reason.INVALID_TIME,
+                        "has no time, or is over an hour ahead. Check the producer's clock.");
             case REPLAYED -> {}
         }
     }
@@ -129,8 +137,7 @@ final class WindowStage implements Stage {
     }
 
     private void limitReadAhead() {
-        boolean isFull =
-                open.size() > READ_AHEAD_WINDOWS || spilledBytes > 0;
+        boolean isFull = open.size() > READ_AHEAD_WINDOWS || spilledBytes > 0;
         var consumer = clients.consumer();
         consumer.resume(consumer.paused());
         if (isFull) {
@@ -153,7 +160,9 @@ final class WindowStage implements Stage {
     public Map<Integer, QueryCheckpoint> write(RowSink output, Consumer<DeadLetter> deadLetters) {
         long startNanos = System.nanoTime();
         boolean hasRoom = true;
-        for (int count = 0; hasRoom && windows.nextComplete().isPresent() && writeOldest(count == 0, output, deadLetters); count++) {
+        for (int count = 0;
+                hasRoom && windows.nextComplete().isPresent() && writeOldest(count == 0, output, deadLetters);
+                count++) {
             WindowRecords records = open.pollFirstEntry().getValue();
             heapBytes -= records.heapBytes();
             spilledBytes -= records.spilledBytes();

@@ -74,7 +74,9 @@ public final class UnchangedFields {
         if (source.equals(NULL) && result instanceof Fields && (edit.updated().contains(path) || isEmpty(result))) {
             return NULL; // struct_update makes an object of NULL
         }
-        if (result instanceof Fields(var after) && printed instanceof Fields(var before) && source instanceof Fields(var own)) {
+        if (result instanceof Fields(var after)
+                && printed instanceof Fields(var before)
+                && source instanceof Fields(var own)) {
             return mergeFields(after, before, own, path);
         }
         if (result instanceof Items(var after)

@@ -1,8 +1,8 @@
 package io.millrace.sql.syntax;
 
-import com.google.common.collect.ImmutableSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
 import java.util.List;
@@ -14,6 +14,8 @@ public final class FieldRoles {
     public enum Role {
         /** An argument of a function of text, or compared with text that is not a number. */
         TEXT,
+        /** This role and the next three are types, of which an absent field needs one to choose an overload. */
+        VARCHAR,
         TIMESTAMPTZ,
         TIMESTAMP,
         DATE,
@@ -150,12 +152,14 @@ public final class FieldRoles {
             mark(arguments.get(1), Role.ORDERED);
         } else if (function.matches("nullif|ifnull|(list|array)_(contains|has|position)")) {
             shareType(arguments);
+        } else if (function.equals("contains") && arguments.stream().allMatch(each -> each.has("column_names"))) {
+            arguments.forEach(argument -> mark(argument, Role.VARCHAR));
         }
         if (call.path("distinct").asBoolean()) {
             arguments.forEach(argument -> mark(argument, Role.MATCHED));
         }
         if (isArithmetic(call) && arguments.stream().anyMatch(this::isTemporal)) {
-            markTime(call, Role.TIMESTAMPTZ);
+            markTime(call, function.matches("add|subtract") ? Role.TIMESTAMP : Role.TIMESTAMPTZ);
         }
         for (int i = 0; i < arguments.size(); i++) {
             argument(arguments.get(i), function.equals("unnest") ? Set.of("T[]") : signatures.parameterTypes(call, i));
@@ -184,7 +188,7 @@ public final class FieldRoles {
     }
 
     private static boolean isArithmetic(JsonNode node) {
-        return node.path("function_name").asText().matches("[+-]|date_add");
+        return node.path("function_name").asText().matches("[+-]|add|subtract|date_add");
     }
 
     /** Only a date can be added to an integer. */

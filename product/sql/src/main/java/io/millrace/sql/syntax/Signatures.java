@@ -1,6 +1,8 @@
 package io.millrace.sql.syntax;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -11,9 +13,15 @@ import java.util.stream.IntStream;
 public record Signatures(List<Overload> overloads) {
     public record Overload(String function, String result, List<String> parameters) {}
 
-    /** Returns the arguments of a function, also of one with OVER. */
+    /** Returns the arguments of a function, also of one with OVER. In {@code value.paid.year()}, the field is the first. */
     static List<JsonNode> arguments(JsonNode call) {
         List<JsonNode> arguments = new ArrayList<>();
+        JsonNode name = call.at("/qualified_name/path");
+        if (call.has("function_name") && name.size() > 2) {
+            ObjectNode column = JsonNodeFactory.instance.objectNode();
+            name.valueStream().limit(name.size() - 1L).forEach(column.putArray("column_names")::add);
+            arguments.add(column);
+        }
         call.path("arguments").forEach(argument -> arguments.add(argument.path("expression")));
         call.path("children").forEach(arguments::add);
         return arguments;
@@ -47,7 +55,9 @@ public record Signatures(List<Overload> overloads) {
         List<Overload> candidates = overloads.stream()
                 .filter(overload ->
                         overload.function().equals(call.path("function_name").asText()))
-                .filter(overload -> overload.parameters().size() == arguments.size())
+                .filter(overload -> call.path("class").asText().equals("WINDOW")
+                        ? overload.parameters().size() >= arguments.size()
+                        : overload.parameters().size() == arguments.size())
                 .toList();
         List<Overload> preferred = candidates.stream()
                 .filter(overload -> IntStream.range(0, arguments.size())

@@ -38,7 +38,9 @@ class ChainedWindowsTest {
         for (long nowMs = 30_000; nowMs < 40_000; nowMs += 1_000) {
             watermark.observe(List.of(open), ends, nowMs);
         }
-        assertThat(watermark.completeUntil(Map.of(0, 0L))).as("with unread rows").isZero();
+        assertThat(watermark.completeUntil(Map.of(0, 0L)))
+                .as("with unread rows")
+                .isZero();
         assertThat(watermark.completeUntil(Map.of(0, 1L))).isEqualTo(15_000);
 
         var done = new UpstreamQuery("g", "clicks", "short", 5_000, 25_000, Map.of(0, 4L), Map.of(0, 24_000L));

@@ -167,7 +167,8 @@ class EvaluatorsTest {
         expectLetters("1 FAILED", "2 UNDECODABLE", "3 FAILED");
 
         new WindowEvaluator(lenient, Query.parse(engine, "SELECT sum(value.n)::TINYINT FROM t"))
-                .runWithoutFailing(RecordSource.of(records("{'n':99}", "{'n':99}")), 0, 1_000, this::send, letters::add);
+                .runWithoutFailing(
+                        RecordSource.of(records("{'n':99}", "{'n':99}")), 0, 1_000, this::send, letters::add);
         expectLetters("0 FAILED", "1 FAILED");
 
         Path file = Files.writeString(directory.resolve("ids.csv"), "id\n1\n");
@@ -206,6 +207,7 @@ class EvaluatorsTest {
         for (String call : List.of(
                 "upper(value.s) || year(value.a) || year(value.b) || round(value.n)",
                 "value.a + INTERVAL 1 DAY > time",
+                "value.a.year() || contains(value.s, value.t) || epoch(value.b - value.c)",
                 "value.a - value.b > INTERVAL 1 DAY",
                 "date_diff('day', value.a, value['NULL'])")) {
             assertThat(run("SELECT " + call + " AS r FROM t", records("{}", "{'a':null}", null)))

@@ -25,8 +25,8 @@ class GroupCheckpointsTest {
         assertThat(group.decode(new OffsetAndMetadata(7))).isEqualTo(QueryCheckpoint.at(7));
         assertThat(group.decode(new OffsetAndMetadata(0, offset.metadata()))).isEqualTo(QueryCheckpoint.at(0));
         assertThat(group.decode(new OffsetAndMetadata(8, offset.metadata())))
-.as("moved past deleted records")
-.isEqualTo(new QueryCheckpoint(8, 130_000, 120_000, 9, 2));
+                .as("moved past deleted records")
+                .isEqualTo(new QueryCheckpoint(8, 130_000, 120_000, 9, 2));
     }
 
     @Test

@@ -94,11 +94,13 @@ public final class UpstreamWatermark {
         expect(queries);
         Map<String, Long> written = new HashMap<>();
         for (UpstreamQuery query : queries) {
-            written.merge(query.output(), writtenUntil(query, ends.getOrDefault(query.input(), Map.of()), atMs), Math::min);
+            written.merge(
+                    query.output(), writtenUntil(query, ends.getOrDefault(query.input(), Map.of()), atMs), Math::min);
         }
         own.add(new Mark(written.getOrDefault(topic, UNLIMITED), ends.getOrDefault(topic, Map.of())));
         queries.forEach(query -> reader(query)
-                .add(new Mark(written.getOrDefault(query.input(), UNLIMITED), ends.getOrDefault(query.input(), Map.of()))));
+                .add(new Mark(
+                        written.getOrDefault(query.input(), UNLIMITED), ends.getOrDefault(query.input(), Map.of()))));
     }
 
     /** Returns the time before which a reader of the topic at these offsets has seen all rows. */

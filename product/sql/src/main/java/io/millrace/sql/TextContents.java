@@ -54,12 +54,12 @@ final class TextContents {
     }
 
     private void addTime(String text) {
-        String first = firstTime.get();
-        if (otherTime == null
-                && (first == null || !haveSameLayout(first, text))
-                && TIME.matcher(text).matches()
-                && !firstTime.compareAndSet(null, text)) {
-            otherTime = haveSameLayout(String.valueOf(firstTime.get()), text) ? otherTime : text;
+        String known = firstTime.get();
+        if (otherTime == null && (known == null || !haveSameLayout(known, text)) && TIME.matcher(text).matches()) {
+            String first = firstTime.compareAndExchange(null, text);
+            if (first != null && !haveSameLayout(first, text)) {
+                otherTime = text;
+            }
         }
     }
 

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param field its name in the output, or null if it is the whole output
  * @param path the fields that lead from the input's value to that part
- * @param updated the paths of all objects that {@code struct_update} changes for this column
+ * @param updated the paths of the objects that {@code struct_update} changes in their places
  */
 public record ValueEdit(@Nullable String field, List<String> path, Set<List<String>> updated) {
     private static final String VALUE = "value";
@@ -21,26 +21,27 @@ public record ValueEdit(@Nullable String field, List<String> path, Set<List<Stri
     /** @param table the alias of the topic */
     public static Optional<ValueEdit> of(JsonNode item, String table, boolean isWholeOutput) {
         Set<List<String>> updated = new HashSet<>();
-        addUpdated(item, table, updated);
         if (item.path("relation_name").asText().equalsIgnoreCase(VALUE)) {
+            item.path("replace_list")
+                    .forEach(each -> addUpdated(each.path("value"), List.of(each.path("key").asText()), table, updated));
             return Optional.of(new ValueEdit(null, List.of(), updated));
         }
+        Optional<List<String>> source = source(item, table);
+        source.ifPresent(path -> addUpdated(item, path, table, updated));
         String alias = item.path("alias").asText();
         JsonNode steps = item.path("column_names");
         String field = alias.isEmpty() ? steps.path(steps.size() - 1).asText() : alias;
-        return source(item, table).map(path -> new ValueEdit(isWholeOutput ? null : field, path, updated));
+        return source.map(path -> new ValueEdit(isWholeOutput ? null : field, path, updated));
     }
 
+    /** The result is empty unless the expression derives from the same part of the value in all cases. */
     private static Optional<List<String>> source(JsonNode node, String table) {
         if (node.path("function_name").asText().matches("struct_(update|insert)|list_(transform|apply|filter)")) {
             return source(node.at("/arguments/0/expression"), table);
         }
         if (node.has("case_checks")) {
-            return Stream.concat(
-                            node.path("case_checks").valueStream().map(check -> check.path("then_expr")),
-                            Stream.of(node.path("else_expr")))
-                    .flatMap(branch -> source(branch, table).stream())
-                    .findFirst();
+            var sources = branches(node).map(branch -> source(branch, table)).distinct().toList();
+            return sources.size() == 1 ? sources.getFirst() : Optional.empty();
         }
         List<String> steps =
                 node.path("column_names").valueStream().map(JsonNode::asText).toList();
@@ -50,10 +51,27 @@ public record ValueEdit(@Nullable String field, List<String> path, Set<List<Stri
                 : Optional.empty();
     }
 
-    private static void addUpdated(JsonNode node, String table, Set<List<String>> updated) {
-        if (node.path("function_name").asText().equals("struct_update")) {
-            source(node, table).ifPresent(updated::add);
+    private static Stream<JsonNode> branches(JsonNode node) {
+        return Stream.concat(
+                        node.path("case_checks").valueStream().map(check -> check.path("then_expr")),
+                        Stream.of(node.path("else_expr")))
+                .filter(branch -> !branch.at("/literal/kind").asText().equals("NULL_LITERAL"));
+    }
+
+    /** @param place the path that gets the result of the expression */
+    private static void addUpdated(JsonNode node, List<String> place, String table, Set<List<String>> updated) {
+        if (!source(node, table).equals(Optional.of(place))) {
+            return;
         }
-        node.forEach(child -> addUpdated(child, table, updated));
+        if (node.path("function_name").asText().equals("struct_update")) {
+            updated.add(place);
+        }
+        if (node.has("case_checks")) {
+            branches(node).forEach(branch -> addUpdated(branch, place, table, updated));
+        }
+        for (JsonNode argument : node.path("arguments")) {
+            Stream<String> name = Stream.of(argument.path("name").asText()).filter(text -> !text.isEmpty());
+            addUpdated(argument.path("expression"), Stream.concat(place.stream(), name).toList(), table, updated);
+        }
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.sql.syntax;
 
+import java.util.HashSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.ImmutableSet;
@@ -39,6 +40,7 @@ public final class FieldRoles {
 
     private final Signatures signatures;
     private final FieldOrigins origins;
+    private final Set<String> tables = new HashSet<>();
     private final SetMultimap<String, Role> roles = LinkedHashMultimap.create();
     private final SetMultimap<String, String> nested = LinkedHashMultimap.create();
     private final SetMultimap<String, String> comparedTexts = LinkedHashMultimap.create();
@@ -47,7 +49,17 @@ public final class FieldRoles {
     public FieldRoles(JsonNode tree, Signatures signatures) {
         this.signatures = signatures;
         this.origins = new FieldOrigins(tree, signatures);
+        addTables(tree);
         visit(tree);
+    }
+
+    /** A field can have the name of a table, whose columns are not its fields. */
+    private void addTables(JsonNode node) {
+        if (node.has("table_name") || (node.has("subquery") && !node.has("class"))) {
+            String alias = node.path("alias").asText();
+            tables.add(FieldOrigins.lower(alias.isEmpty() ? node.path("table_name").asText() : alias));
+        }
+        node.forEach(this::addTables);
     }
 
     public boolean has(String field, Role role) {
@@ -74,7 +86,7 @@ public final class FieldRoles {
         List<JsonNode> arguments = Signatures.arguments(node);
         if (node.has("column_names")) {
             List<String> path = FieldOrigins.path(node);
-            for (int i = 1; i < path.size(); i++) {
+            for (int i = tables.contains(FieldOrigins.lower(path.getFirst())) ? 2 : 1; i < path.size(); i++) {
                 addNested(origins.of(path.subList(0, i)), path.get(i));
             }
         } else if (FieldOrigins.isExtraction(node)) {

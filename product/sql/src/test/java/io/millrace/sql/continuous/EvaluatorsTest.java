@@ -128,6 +128,16 @@ class EvaluatorsTest {
     }
 
     @Test
+    void replacesNullObjectIfTheQuerySaysSo() {
+        String row = "CASE WHEN value.after IS NOT NULL THEN struct_update(value.after, e := 'A')"
+                + " ELSE struct_update(value.before, e := 'B') END";
+        var deletion = records("{'before':{'e':'b'},'after':null}");
+        assertThat(run("SELECT " + row + " AS r FROM t", deletion)).containsExactly("0 null {'r':{'e':'B'}} []");
+        assertThat(run("SELECT struct_update(value, after := " + row + ") AS value FROM t", deletion))
+                .containsExactly("0 null {'before':{'e':'b'},'after':{'e':'B'}} []");
+    }
+
+    @Test
     void readsOddValueAsTextWhereTheQueryNeedsText() {
         var records = records(
                 "{'level':'ERROR','n':9}",

@@ -55,7 +55,9 @@ final class TextContents {
 
     private void addTime(String text) {
         String known = firstTime.get();
-        if (otherTime == null && (known == null || !haveSameLayout(known, text)) && TIME.matcher(text).matches()) {
+        if (otherTime == null
+                && (known == null || !haveSameLayout(known, text))
+                && TIME.matcher(text).matches()) {
             String first = firstTime.compareAndExchange(null, text);
             if (first != null && !haveSameLayout(first, text)) {
                 otherTime = text;

@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
+import com.google.common.collect.ImmutableList;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -13,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +137,10 @@ public final class UnchangedFields {
     }
 
     private static List<String> append(List<String> path, String step) {
-        return Stream.concat(path.stream(), Stream.of(step)).toList();
+        return ImmutableList.<String>builderWithExpectedSize(path.size() + 1)
+                .addAll(path)
+                .add(step)
+                .build();
     }
 
     /** Returns true for null, and for an object that has only such fields, but at least one. */

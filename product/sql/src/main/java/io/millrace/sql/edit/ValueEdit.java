@@ -23,7 +23,8 @@ public record ValueEdit(@Nullable String field, List<String> path, Set<List<Stri
         Set<List<String>> updated = new HashSet<>();
         if (item.path("relation_name").asText().equalsIgnoreCase(VALUE)) {
             item.path("replace_list")
-                    .forEach(each -> addUpdated(each.path("value"), List.of(each.path("key").asText()), table, updated));
+                    .forEach(each -> addUpdated(
+                            each.path("value"), List.of(each.path("key").asText()), table, updated));
             return Optional.of(new ValueEdit(null, List.of(), updated));
         }
         Optional<List<String>> source = source(item, table);
@@ -40,7 +41,10 @@ public record ValueEdit(@Nullable String field, List<String> path, Set<List<Stri
             return source(node.at("/arguments/0/expression"), table);
         }
         if (node.has("case_checks")) {
-            var sources = branches(node).map(branch -> source(branch, table)).distinct().toList();
+            var sources = branches(node)
+                    .map(branch -> source(branch, table))
+                    .distinct()
+                    .toList();
             return sources.size() == 1 ? sources.getFirst() : Optional.empty();
         }
         List<String> steps =
@@ -71,7 +75,11 @@ public record ValueEdit(@Nullable String field, List<String> path, Set<List<Stri
         }
         for (JsonNode argument : node.path("arguments")) {
             Stream<String> name = Stream.of(argument.path("name").asText()).filter(text -> !text.isEmpty());
-            addUpdated(argument.path("expression"), Stream.concat(place.stream(), name).toList(), table, updated);
+            addUpdated(
+                    argument.path("expression"),
+                    Stream.concat(place.stream(), name).toList(),
+                    table,
+                    updated);
         }
     }
 }

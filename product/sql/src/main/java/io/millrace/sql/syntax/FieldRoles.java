@@ -1,11 +1,11 @@
 package io.millrace.sql.syntax;
 
-import java.util.HashSet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.google.common.collect.ImmutableSet;
 import com.google.common.collect.LinkedHashMultimap;
 import com.google.common.collect.SetMultimap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -57,7 +57,8 @@ public final class FieldRoles {
     private void addTables(JsonNode node) {
         if (node.has("table_name") || (node.has("subquery") && !node.has("class"))) {
             String alias = node.path("alias").asText();
-            tables.add(FieldOrigins.lower(alias.isEmpty() ? node.path("table_name").asText() : alias));
+            tables.add(
+                    FieldOrigins.lower(alias.isEmpty() ? node.path("table_name").asText() : alias));
         }
         node.forEach(this::addTables);
     }

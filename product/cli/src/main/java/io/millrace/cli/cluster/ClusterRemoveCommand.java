@@ -1,11 +1,11 @@
 package io.millrace.cli.cluster;
 
-import picocli.CommandLine.Option;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import org.apache.kafka.clients.admin.Admin;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace cluster remove}. */

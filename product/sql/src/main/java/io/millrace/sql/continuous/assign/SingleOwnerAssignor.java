@@ -1,4 +1,4 @@
-package io.millrace.sql.continuous;
+package io.millrace.sql.continuous.assign;
 
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,13 +9,21 @@ import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Assignment;
 import org.apache.kafka.clients.consumer.ConsumerPartitionAssignor.Subscription;
 import org.apache.kafka.common.Cluster;
+import org.apache.kafka.common.Configurable;
 import org.apache.kafka.common.TopicPartition;
 
 /** Assigns all partitions to one member, which keeps them and its open windows while others join and leave. */
-public final class SingleOwnerAssignor implements ConsumerPartitionAssignor {
+public final class SingleOwnerAssignor implements ConsumerPartitionAssignor, Configurable {
+    private String name = "";
+
+    @Override
+    public void configure(Map<String, ?> config) {
+        name = "millrace-sql-windows-" + config.get(SharedPartitionsAssignor.QUERY_CONFIG);
+    }
+
     @Override
     public String name() {
-        return "millrace-sql-windows";
+        return name;
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.millrace.network;
 
-import java.util.Arrays;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.security.ClusterKey.End;
@@ -15,6 +14,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;

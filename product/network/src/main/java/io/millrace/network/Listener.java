@@ -1,12 +1,12 @@
 package io.millrace.network;
 
-import io.millrace.network.peer.ClientDetours;
 import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.network.frame.MemoryBudget;
 import io.millrace.network.frame.NetworkTraffic;
 import io.millrace.network.frame.ResponseMemory;
+import io.millrace.network.peer.ClientDetours;
 import io.millrace.security.acl.Authorizer;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

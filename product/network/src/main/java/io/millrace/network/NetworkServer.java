@@ -1,11 +1,9 @@
 package io.millrace.network;
 
-import java.time.Duration;
-import io.millrace.broker.cluster.ClientControl;
-import io.millrace.network.peer.ClientDetours;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.audit.AuditedAccess;
+import io.millrace.broker.cluster.ClientControl;
 import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.network.NetworkConfig.ConnectionLimits;
@@ -15,6 +13,7 @@ import io.millrace.network.frame.FrameReader;
 import io.millrace.network.frame.MemoryBudget;
 import io.millrace.network.frame.NetworkTraffic;
 import io.millrace.network.frame.ResponseMemory;
+import io.millrace.network.peer.ClientDetours;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.network.stats.ListenerStats;
 import io.millrace.security.acl.Authorizer;
@@ -38,6 +37,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.broker.access.Administrators;
 import io.millrace.broker.access.ListenerLogins;
 import io.millrace.broker.access.LockoutGuard;
@@ -19,6 +18,7 @@ import io.millrace.network.NetworkServer;
 import io.millrace.network.SaslListener;
 import io.millrace.network.TlsListener;
 import io.millrace.network.peer.PlainPeerSockets;
+import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.security.BrokerKey;
 import io.millrace.security.ClusterSecrets;
 import io.millrace.security.sasl.ConfiguredUsers;

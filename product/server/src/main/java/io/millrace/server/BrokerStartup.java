@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.metadata.local.LogDirOwners;
 import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.admin.AdoptOperation;
 import io.millrace.broker.api.ApiHandler;
@@ -31,6 +30,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.local.LogDirIds;
+import io.millrace.metadata.local.LogDirOwners;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.monitoring.metrics.BrokerMetrics;
 import io.millrace.monitoring.telemetry.PushedMetrics;
@@ -194,7 +194,8 @@ final class BrokerStartup {
 
     private Network openNetwork() throws IOException {
         BrokerListeners listeners = opened.add(new BrokerListeners(config));
-        PeerConnectionRouter router = new PeerConnectionRouter(listeners.brokerSockets(false), listeners.brokerSockets(true), listeners.brokerKey());
+        PeerConnectionRouter router = new PeerConnectionRouter(
+                listeners.brokerSockets(false), listeners.brokerSockets(true), listeners.brokerKey());
         NetworkConfig settings = NetworkSettings.network(values, !config.hasTlsBetweenBrokers());
         return new Network(listeners, router, opened.add(new NetworkServer(settings, router, blocking)));
     }

@@ -6,7 +6,6 @@ import io.millrace.metadata.config.keys.BrokerTlsKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.network.TlsListener;
-import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.ClusterKeyFile;
 import io.millrace.security.ClusterSecrets;
@@ -15,13 +14,11 @@ import io.millrace.security.tls.ClusterIssuedCertificate;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Supplier;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** Sets up TLS for listeners and between brokers. This class is loaded only if a listener uses TLS. */

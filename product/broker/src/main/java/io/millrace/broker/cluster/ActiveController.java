@@ -1,9 +1,6 @@
 package io.millrace.broker.cluster;
 
-import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
 import io.millrace.metadata.BrokerRegistration;
-import java.util.HashSet;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.controller.ControllerTasks;
@@ -13,14 +10,17 @@ import io.millrace.metadata.ratis.RatisSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,6 +42,7 @@ final class ActiveController {
     private final QuorumVoters voters;
     /** The term in which this broker is the controller; empty if it is not. */
     private OptionalLong term = OptionalLong.empty();
+
     private Set<Integer> unreachableObservers = Set.of();
 
     /** Members that have been admitted but have not registered, with the time at which this broker learned of them. */

@@ -1,8 +1,6 @@
 package io.millrace.broker.cluster;
 
-import java.net.Socket;
 import io.millrace.broker.cluster.join.IdentityProbe;
-import io.millrace.broker.cluster.join.Succession;
 import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.broker.cluster.join.JoinRequest;
 import io.millrace.broker.cluster.join.JoinResponse;
@@ -11,6 +9,7 @@ import io.millrace.broker.cluster.join.JoinResponse.Refused;
 import io.millrace.broker.cluster.join.JoinResponse.Removed;
 import io.millrace.broker.cluster.join.JoinResponse.Retry;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.join.Succession;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
@@ -22,6 +21,7 @@ import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.local.NodeIdentity;
 import java.io.IOException;
+import java.net.Socket;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;

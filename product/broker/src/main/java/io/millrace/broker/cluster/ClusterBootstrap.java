@@ -1,9 +1,7 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.broker.cluster.join.Succession;
-import io.millrace.broker.cluster.join.FormerCluster;
-import io.millrace.metadata.BrokerRegistration;
 import io.millrace.broker.cluster.join.BrokerRemovedException;
+import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.broker.cluster.join.JoinRequest;
 import io.millrace.broker.cluster.join.JoinResponse;
@@ -13,6 +11,8 @@ import io.millrace.broker.cluster.join.JoinResponse.WithoutCluster;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.ReachabilityCheck;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.join.Succession;
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.local.CleanShutdownFile;

@@ -1,11 +1,7 @@
 package io.millrace.broker.cluster;
 
-import java.net.InetAddress;
-import java.time.Duration;
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.jspecify.annotations.Nullable;
-import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.BrokerRemovedException;
+import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
@@ -23,16 +19,20 @@ import io.millrace.metadata.ratis.peer.StandaloneNode;
 import io.millrace.metadata.witness.MetadataWitness;
 import io.millrace.security.BrokerKey;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,5 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.metadata.ratis.QuorumMembership;
-import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.broker.load.FullDiskReporter;
 import io.millrace.broker.load.LoadReporter;
 import io.millrace.metadata.ClusterImage;
@@ -10,9 +8,11 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.controller.BalanceTask;
 import io.millrace.metadata.controller.ControllerTasks;
+import io.millrace.metadata.ratis.QuorumMembership;
 import io.millrace.metadata.ratis.RatisMetadataLog;
 import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -52,7 +52,7 @@ final class ClusterTasks implements AutoCloseable {
             FailedLogDirs failed,
             DiskProbe probe,
             StalledDiskHandler stalled,
- ControllerLoss withoutController,
+            ControllerLoss withoutController,
             LoadReporter load,
             FullDiskReporter full) {}
 
@@ -69,12 +69,7 @@ final class ClusterTasks implements AutoCloseable {
         balancing = new BalanceTask(metadata, tasks, background);
         transfer = ControllerTransfer.of(brokerId, quorum.membership());
         handover = new MaintenanceHandover(brokerId, transfer);
-        heartbeats = new BrokerHeartbeats(
-                brokerId,
-                metadata,
-                quorum::sendToController,
-                heartbeatNanos,
-                sessionNanos);
+        heartbeats = new BrokerHeartbeats(brokerId, metadata, quorum::sendToController, heartbeatNanos, sessionNanos);
         clocks = new ClockExchange(brokerId, metadata.clock(), quorum::sendToController);
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("cluster").daemon().factory());
@@ -95,7 +90,7 @@ final class ClusterTasks implements AutoCloseable {
                 failed,
                 probe,
                 new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, clients::refuseClients),
- new ControllerLoss(clients, sessionNanos),
+                new ControllerLoss(clients, sessionNanos),
                 new LoadReporter(status::load, quorum::sendToController, background),
                 new FullDiskReporter(brokerId, status::isAnyFull, metadata::submit, System.nanoTime()));
     }

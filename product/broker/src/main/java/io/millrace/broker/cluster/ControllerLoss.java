@@ -49,10 +49,12 @@ final class ControllerLoss {
             setPatience(Duration.ZERO);
             return;
         }
-        long silent = others.stream().filter(voter -> !voter.refusesConnections()).count();
+        long silent =
+                others.stream().filter(voter -> !voter.refusesConnections()).count();
         setPatience(silent >= majority ? PATIENCE : SHORT_PATIENCE);
         if (silentNanos >= nextDisconnectNanos) {
-            // Repeated, because the others may have elected new leaders only later. After two sessions, the intervals double.
+            // Repeated, because the others may have elected new leaders only later. After two sessions, the intervals
+            // double.
             nextDisconnectNanos = silentNanos + Math.max(sessionNanos / 4, silentNanos - 2 * sessionNanos);
             clients.disconnectClients();
         }

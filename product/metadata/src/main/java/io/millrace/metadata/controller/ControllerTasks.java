@@ -1,7 +1,7 @@
 package io.millrace.metadata.controller;
 
-import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.MetadataCommand;

@@ -1,8 +1,8 @@
 package io.millrace.metadata.local;
 
-import io.millrace.metadata.local.MetaPropertiesFile.Owner;
 import static io.millrace.metadata.local.LogDirsFile.ABSENT;
 
+import io.millrace.metadata.local.MetaPropertiesFile.Owner;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -224,7 +224,8 @@ public final class LogDirIds {
             thisRun.replaceAll((id, path) -> ABSENT);
         }
         ids.forEach((path, id) -> {
-            boolean stored = !offline.contains(path) && !missing.containsKey(path) && tryToStoreId(path, id, Owner.of(owner));
+            boolean stored =
+                    !offline.contains(path) && !missing.containsKey(path) && tryToStoreId(path, id, Owner.of(owner));
             if (stored || lastRun.containsKey(id)) {
                 thisRun.put(id, stored || !returning.contains(path) ? normal(path) : ABSENT);
             }

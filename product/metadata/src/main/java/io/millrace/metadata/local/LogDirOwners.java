@@ -50,7 +50,9 @@ public final class LogDirOwners {
                         + ": one is a copy of the other, or the same disk. Remove the copy from log.dirs");
             }
             // A stand-alone broker gets other ids when it joins a cluster, and keeps its directories.
-            if (owner.isPresent() && !owner.equals(self) && id.filter(lastRun(metaDirectory)::contains).isEmpty()) {
+            if (owner.isPresent()
+                    && !owner.equals(self)
+                    && id.filter(lastRun(metaDirectory)::contains).isEmpty()) {
                 throw new IOException("The log directory " + path + " belongs to " + owner.get() + ", but this is "
                         + self.get() + ". Mount this broker's disk there, or remove the directory from log.dirs. To use"
                         + " it as a new disk, move its contents elsewhere and create an empty file " + file.path());

@@ -1,15 +1,15 @@
 package io.millrace.metadata.local;
 
-import java.io.StringWriter;
-import java.util.function.Function;
 import java.io.IOException;
 import java.io.Reader;
+import java.io.StringWriter;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.function.Function;
 import org.apache.kafka.common.Uuid;
 
 /** The file {@code meta.properties} of a log directory: the directory's id (KIP-858) in Kafka's format, and the broker that owns it. */
@@ -41,13 +41,15 @@ record MetaPropertiesFile(Path path) {
 
     /** Empty if there is no file, or one without an id. */
     Optional<Uuid> directoryId() throws IOException {
-        return read(values -> Optional.ofNullable(values.getProperty(DIRECTORY_ID)).map(Uuid::fromString));
+        return read(
+                values -> Optional.ofNullable(values.getProperty(DIRECTORY_ID)).map(Uuid::fromString));
     }
 
     /** Empty if there is no file, or one without an owner. */
     Optional<Owner> owner() throws IOException {
         return read(values -> Optional.ofNullable(values.getProperty(CLUSTER_ID))
-                .map(cluster -> new Owner(Uuid.fromString(cluster), Integer.parseInt(values.getProperty(BROKER_ID, "")))));
+                .map(cluster ->
+                        new Owner(Uuid.fromString(cluster), Integer.parseInt(values.getProperty(BROKER_ID, "")))));
     }
 
     private <T> T read(Function<Properties, T> parser) throws IOException {

@@ -47,7 +47,8 @@ class LogDirOwnersTest {
         String before = Files.readString(foreign.resolve("meta.properties"));
 
         assertThatThrownBy(() -> start(List.of(own.getFirst(), foreign)))
-                .hasMessageContainingAll(foreign + " belongs to broker " + id, "this is broker 0 of cluster " + CLUSTER);
+                .hasMessageContainingAll(
+                        foreign + " belongs to broker " + id, "this is broker 0 of cluster " + CLUSTER);
         assertThat(foreign.resolve("meta.properties")).hasContent(before);
     }
 

@@ -1,12 +1,12 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.broker.cluster.join.JoinResponse;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.broker.cluster.join.JoinRequest;
+import io.millrace.broker.cluster.join.JoinResponse;
 import io.millrace.broker.cluster.join.JoinResponse.Admitted;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.metadata.BrokerRegistration;

@@ -20,7 +20,9 @@ class ClientDetoursTest {
 
     private boolean sendsAway(String client, int second) {
         return detours.sendsAway(
-                InetAddress.getLoopbackAddress(), client, Duration.ofSeconds(second).toNanos());
+                InetAddress.getLoopbackAddress(),
+                client,
+                Duration.ofSeconds(second).toNanos());
     }
 
     @Test
@@ -38,7 +40,8 @@ class ClientDetoursTest {
 
     @Test
     void answersTheClientsThatItCannotRemember() {
-        assertThat(IntStream.range(0, ClientDetours.CLIENTS_MAX).allMatch(client -> sendsAway(Integer.toString(client), 0)))
+        assertThat(IntStream.range(0, ClientDetours.CLIENTS_MAX)
+                        .allMatch(client -> sendsAway(Integer.toString(client), 0)))
                 .isTrue();
 
         assertThat(sendsAway("one more", 1)).isFalse();

@@ -1,6 +1,5 @@
 package io.millrace.remote.upload;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.log.DamagedObjectException;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -100,7 +100,9 @@ final class Sweeper {
             return sweep.search(store);
         } catch (MissingObjectException | DamagedObjectException e) {
             boolean isReplaced = sweep.newestOwnVersion(image).orElse(0L) > sweep.version();
-            if (!isReplaced || image.remote().restorePoints().kept().isEmpty() || misses.incrementAndGet() < MISSES_BEFORE_SKIP) {
+            if (!isReplaced
+                    || image.remote().restorePoints().kept().isEmpty()
+                    || misses.incrementAndGet() < MISSES_BEFORE_SKIP) {
                 throw e;
             }
             LOG.warn("Skipping a search for unused objects in {}: {}", folder, e.getMessage());

@@ -1,40 +1,23 @@
 package io.millrace.server.faults;
 
-import java.util.function.Consumer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.controller.QuorumState;
-import io.millrace.metadata.local.CleanShutdownFile;
-import io.millrace.metadata.ratis.QuorumRecovery;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.apache.kafka.clients.admin.NewTopic;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.DynamicTest;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestFactory;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import org.junit.jupiter.api.io.TempDir;
+import java.util.function.Consumer;
 
 /** Brokers that start in the background, because each waits for a majority. */
 final class BrokerTrio implements AutoCloseable {
@@ -77,8 +60,7 @@ final class BrokerTrio implements AutoCloseable {
             options.put("join", String.join(",", addresses.values()));
         }
         change.accept(options);
-        brokers.put(
-                id, threads.submit(() -> BrokerServer.start(BrokerConfig.of(Ledger.SETTINGS, Map.of(), options))));
+        brokers.put(id, threads.submit(() -> BrokerServer.start(BrokerConfig.of(Ledger.SETTINGS, Map.of(), options))));
     }
 
     BrokerServer broker(int id) throws Exception {
@@ -97,9 +79,7 @@ final class BrokerTrio implements AutoCloseable {
                     .atMost(Ledger.TIMEOUT)
                     .ignoreExceptions()
                     .untilAsserted(() -> {
-                        assertThat(broker.quorum().get().members())
-                                .hasSize(3)
-                                .allMatch(QuorumState.Member::votes);
+                        assertThat(broker.quorum().get().members()).hasSize(3).allMatch(QuorumState.Member::votes);
                         assertThat(broker.image().topics().values())
                                 .flatMap(TopicImage::partitions)
                                 .allMatch(partition -> partition.inSync().size() == 3);

@@ -1,7 +1,5 @@
 package io.millrace.server.faults;
 
-import java.nio.charset.StandardCharsets;
-import org.apache.kafka.common.utils.Utils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -11,6 +9,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -21,6 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
@@ -89,7 +89,8 @@ class IdentityFaultsTest {
 
             cluster.start(2);
             assertThatThrownBy(() -> cluster.broker(2))
-                    .hasMessageContainingAll("last complete replicas of single-0", "'millrace cluster remove 2 --force'");
+                    .hasMessageContainingAll(
+                            "last complete replicas of single-0", "'millrace cluster remove 2 --force'");
 
             ledger.admin().unregisterBroker(2).all().get();
             cluster.start(2, options -> options.put("node.id", "2"));

@@ -133,7 +133,9 @@ public final class Network implements AutoCloseable {
     }
 
     private void nft(int host, String commands) {
-        ForkedCommand.of(hosts.get(host).command(List.of("nft", commands))).run().assertSucceeded();
+        ForkedCommand.of(hosts.get(host).command(List.of("nft", commands)))
+                .run()
+                .assertSucceeded();
     }
 
     /** Connects all hosts again. */

@@ -13,13 +13,13 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.apache.kafka.clients.consumer.CloseOptions;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -150,7 +150,8 @@ class NetworkFaultsIT {
         KafkaConsumer<String, String> consumer = clients.consumer(Map.of("auto.offset.reset", "earliest"));
         List<String> acknowledged = new ArrayList<>();
         try {
-            consumer.assign(all.stream().map(id -> new TopicPartition(topic, id)).toList());
+            consumer.assign(
+                    all.stream().map(id -> new TopicPartition(topic, id)).toList());
             acknowledged.addAll(sendAndRead(producer, consumer, topic, all, "before"));
             try {
                 block(fault, victim, peer);
@@ -237,7 +238,8 @@ class NetworkFaultsIT {
                     .ignoreExceptions()
                     .until(
                             () -> done(admin.describeMetadataQuorum().quorumInfo()),
-                            quorum -> quorum.leaderId() >= 0 && quorum.observers().size() == 1);
+                            quorum ->
+                                    quorum.leaderId() >= 0 && quorum.observers().size() == 1);
         }
     }
 

@@ -1,20 +1,20 @@
 package io.millrace.broker.cluster.join;
 
-import java.net.InetAddress;
-import java.util.Optional;
-import org.apache.kafka.common.Uuid;
 import io.millrace.security.BrokerKey;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,7 +52,8 @@ public final class PeerConnectionRouter implements PeerConnections {
      * @param memberSockets the same, for the metadata quorum
      * @param key authenticates brokers without TLS; null if they use TLS among each other
      */
-    public PeerConnectionRouter(Supplier<Socket> clientSockets, Supplier<Socket> memberSockets, @Nullable BrokerKey key) {
+    public PeerConnectionRouter(
+            Supplier<Socket> clientSockets, Supplier<Socket> memberSockets, @Nullable BrokerKey key) {
         this.clientSockets = clientSockets;
         this.memberSockets = memberSockets;
         this.key = key;

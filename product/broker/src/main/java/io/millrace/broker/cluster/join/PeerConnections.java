@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster.join;
 
-import java.net.InetAddress;
 import io.millrace.security.BrokerKey;
+import java.net.InetAddress;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
 

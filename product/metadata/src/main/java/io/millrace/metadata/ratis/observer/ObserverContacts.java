@@ -1,17 +1,17 @@
 package io.millrace.metadata.ratis.observer;
 
-import java.util.NavigableSet;
-import java.util.TreeSet;
-import java.util.Objects;
-import org.jspecify.annotations.Nullable;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.state.QuorumView;
 import java.time.Duration;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

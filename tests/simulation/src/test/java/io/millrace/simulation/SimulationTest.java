@@ -51,14 +51,6 @@ class SimulationTest {
                 SimulationPlan.FIRST_SINGLE_REPLICA_SEED + FIRST % SimulationPlan.FIRST_SHARE_GROUP_SEED, SEEDS / 8);
     }
 
-    /** They have a slow clock beside an undelete, compaction beside damage, and a store that misses an object once. */
-    @ParameterizedTest
-    @ValueSource(longs = {410_145, 410_222, 410_713, 420_794})
-    @Tag("system")
-    void invariantsHoldUnderRareFaults(long seed) {
-        assertThat(Outcome.of(seed).failure()).isEmpty();
-    }
-
     private static void assertInvariants(long first, int count) {
         List<Outcome> outcomes = LongStream.range(first, first + count)
                 .parallel()

@@ -1,5 +1,6 @@
 package io.millrace.remote.upload;
 
+import io.millrace.remote.store.FaultyObjectStore.Fault;
 import static io.millrace.remote.upload.TestCluster.BATCH_BYTES;
 import static io.millrace.remote.upload.TestCluster.DELETE_DELAY_MS;
 import static io.millrace.remote.upload.TestCluster.TOPIC_ID;
@@ -206,6 +207,26 @@ class SweepTest {
 
         assertThat(cluster.unusedObjects()).isEmpty();
         cluster.assertRecords(cluster.pointer(), 3, 9);
+    }
+
+    @Test
+    void manifestThatTheStoreMissesOnceLeavesNoGarbage() throws IOException {
+        TestCluster cluster = new TestCluster(Map.of());
+        cluster.produce(4);
+        cluster.awaitSweeps();
+        cluster.produce(6);
+        cluster.produce(6);
+        cluster.keepRestorePointsFromNow();
+        long number = cluster.metadata.image().version();
+        cluster.metadata.apply(new MetadataCommand.KeepRestorePoints(number, List.of(new KeptPoint(number, 0, true))));
+        cluster.faults.failOnce(Fault.MISSING_OBJECT);
+
+        cluster.awaitSweeps();
+        cluster.awaitSweeps();
+
+        assertThat(cluster.faults.count(Fault.MISSING_OBJECT)).isOne();
+        assertThat(cluster.first.status().lastFailure()).isNull();
+        assertThat(cluster.unusedObjects()).isEmpty();
     }
 
     @Test

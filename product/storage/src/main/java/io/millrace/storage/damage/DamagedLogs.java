@@ -1,5 +1,6 @@
 package io.millrace.storage.damage;
 
+import java.util.HashMap;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.directory.OpenLogs;
 import io.millrace.storage.partition.RelocatableLog;
@@ -23,6 +24,9 @@ final class DamagedLogs {
 
     /** The damage that the listeners were told of. Changed with the lock of this. */
     private final Map<TopicIdPartition, List<LogDamage>> reported = new ConcurrentSkipListMap<>(CheckPass.ORDER);
+
+    /** The log that had the reported damage. A topic that is deleted and restored gets another one, whose repair starts anew. */
+    private final Map<TopicIdPartition, RelocatableLog> reportedLogs = new HashMap<>();
 
     private final LongAdder found = new LongAdder();
 
@@ -92,11 +96,13 @@ final class DamagedLogs {
                         range.segmentBaseOffset());
             }
         }
-        if (now.isEmpty()) {
+        RelocatableLog log = logs.get(partition);
+        if (log == null || now.isEmpty()) {
             reported.remove(partition);
-        } else {
-            reported.put(partition, now);
+            reportedLogs.remove(partition);
+            return !before.isEmpty();
         }
-        return !now.equals(before);
+        reported.put(partition, now);
+        return !log.equals(reportedLogs.put(partition, log)) || !now.equals(before);
     }
 }

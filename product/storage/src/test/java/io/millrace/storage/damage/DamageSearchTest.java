@@ -1,5 +1,6 @@
 package io.millrace.storage.damage;
 
+import io.millrace.protocol.KeptTopicName;
 import static io.millrace.storage.damage.DamagedStore.BATCH_BYTES;
 import static io.millrace.storage.damage.DamagedStore.CONFIG;
 import static io.millrace.storage.damage.DamagedStore.offsets;
@@ -139,6 +140,25 @@ class DamageSearchTest {
         assertThat(log.damage()).containsExactly(new LogDamage(8, 1280, 1342, 13, 15, LogDamage.Cause.MISSING));
         assertThatThrownBy(() -> read(log, 13)).isInstanceOf(CorruptRecordException.class);
         assertThat(read(log, 16)).hasSize(4);
+    }
+
+    @Test
+    void reportsDamageAgainAfterItsTopicWasDeletedAndRestored() throws Exception {
+        PartitionLog log = store.fill(0, 20);
+        TopicIdPartition live = log.partition();
+        TopicIdPartition kept = KeptTopicName.of(live.topicId(), 0);
+        store.flip(log, 11, 100, 0);
+        var _ = store.checks().check(live, 11, 11).join();
+        List<TopicIdPartition> changes = new ArrayList<>();
+        store.checks().onChange(changes::add);
+        changes.clear();
+
+        var _ = sim.store().kept().rename(live, kept);
+        var _ = sim.store().kept().rename(kept, live);
+        var _ = sim.log(0, CONFIG);
+
+        assertThat(offsets(store.checks().check(live, 11, 11).join())).containsExactly("11-11");
+        assertThat(changes).contains(live);
     }
 
     @Test

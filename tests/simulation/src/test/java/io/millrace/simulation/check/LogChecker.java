@@ -56,7 +56,7 @@ public final class LogChecker {
         }
     }
 
-    /** Receives each batch once, when the first replica has it. */
+    /** Receives each batch once, when the leader has written it. */
     public interface BatchListener {
         /** @param position start of the batch in the buffer */
         void onBatch(int broker, ByteBuffer batches, int position);
@@ -146,7 +146,9 @@ public final class LogChecker {
             long checksum = RecordBatchFormat.crc(batches, position);
             Long known = checksums.putIfAbsent(id, checksum);
             if (known == null) {
-                listener.onBatch(replica.host(), batches, position);
+                if (isLeader(replica)) {
+                    listener.onBatch(replica.host(), batches, position);
+                }
             } else if (known != checksum) {
                 violations.add(
                         Invariant.ONE_LEADER_PER_EPOCH,
@@ -155,6 +157,15 @@ public final class LogChecker {
                         id);
             }
         }
+    }
+
+    /** A broker that has missed the end of its leadership still writes, but commits nothing. */
+    private boolean isLeader(Replica replica) {
+        return cluster.quorum()
+                .latest()
+                .topic(topic)
+                .filter(image -> image.partitions().get(replica.partition()).leader() == replica.host())
+                .isPresent();
     }
 
     private void checkHighWatermark(Replica replica, Partition partition, CheckedLog before, long highWatermark) {

@@ -6,9 +6,11 @@ import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.google.common.collect.ImmutableList;
+import com.google.common.collect.LinkedListMultimap;
+import com.google.common.collect.ListMultimap;
+import com.google.common.collect.Maps;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,22 +120,40 @@ public final class UnchangedFields {
                 .orElse(null);
     }
 
-    /** If the query has added or removed items, only equal ones can be matched. */
+    /** If the query has added or removed items, it matches equal ones, or else those that differ only in the fields that it sets. */
     private Value mergeItems(List<Value> result, List<Value> printed, List<Value> source, List<String> path) {
-        if (result.size() != printed.size()) {
-            Map<Value, Value> originals = new HashMap<>();
-            for (int i = 0; i < printed.size(); i++) {
-                originals.putIfAbsent(printed.get(i), source.get(i));
-            }
-            return new Items(result.stream()
-                    .map(item -> originals.getOrDefault(item, item))
-                    .toList());
+        boolean isAligned = result.size() == printed.size();
+        ListMultimap<Value, Integer> equal = LinkedListMultimap.create();
+        ListMultimap<Value, Integer> alike = LinkedListMultimap.create();
+        for (int i = 0; i < printed.size() && !isAligned; i++) {
+            equal.put(printed.get(i), i);
+            alike.put(withoutAssigned(printed.get(i)), i);
         }
         List<Value> merged = new ArrayList<>();
-        for (int i = 0; i < result.size(); i++) {
-            merged.add(merge(result.get(i), printed.get(i), source.get(i), append(path, "[]")));
+        for (Value item : result) {
+            int index = isAligned
+                    ? merged.size()
+                    : next(equal.containsKey(item) ? equal.get(item) : alike.get(withoutAssigned(item)));
+            merged.add(
+                    index < 0
+                            ? item
+                            : merge(item, printed.get(index), source.get(index), append(path, ValueEdit.ITEM)));
         }
         return new Items(merged);
+    }
+
+    /** Takes the first of the matching items. The last one stays, for copies of it. */
+    private static int next(List<Integer> indexes) {
+        if (indexes.isEmpty()) {
+            return -1;
+        }
+        return indexes.size() == 1 ? indexes.getFirst() : indexes.removeFirst();
+    }
+
+    private Value withoutAssigned(Value item) {
+        return item instanceof Fields(Map<String, Value> fields)
+                ? new Fields(Maps.filterKeys(fields, name -> !edit.assigned().contains(name)))
+                : item;
     }
 
     private static List<String> append(List<String> path, String step) {

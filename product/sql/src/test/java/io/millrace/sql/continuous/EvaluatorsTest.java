@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -261,6 +262,31 @@ class EvaluatorsTest {
                     .as(element)
                     .containsExactly("0 null {'v':null} []", "1 null {'v':null} []", "2 null {'v':1} []");
         }
+    }
+
+    @Test
+    void keepsUnchangedFieldsOfBracketsAndOfFilteredAndMaskedLists() {
+        String items = "[{'n':8,'t':1,'e':'a'},null,{'n':0,'e':'b'},{'n':8.5,'t':'x','z':1,'e':'c'}]";
+        String mask = "list_transform(%s, lambda x: struct_update(x, e := '*'))";
+        String masked = "[{'n':8,'t':1,'e':'*'},{'n':8.5,'t':'x','z':1,'e':'*'}]";
+        Map.of(
+                        "value['a-b']",
+                        items,
+                        "value['o-p'].l",
+                        "[1,2.5]",
+                        "list_filter(value.twins, lambda x: x <> 'a')",
+                        "[1,'1']",
+                        mask.formatted("value['a-b']"),
+                        items.replaceAll("'[abc]'", "'*'"),
+                        mask.formatted("list_filter(value['a-b'], lambda x: x.n > 0)"),
+                        masked,
+                        "list_filter(" + mask.formatted("value['a-b']") + ", lambda x: x.n > 0)",
+                        masked)
+                .forEach((column, expected) -> assertThat(run(
+                                "SELECT " + column + " AS c FROM t",
+                                records("{'a-b':" + items + ",'o-p':{'l':[1,2.5]},'twins':[1,'a','1']}")))
+                        .as(column)
+                        .containsExactly("0 null {'c':" + expected + "} []"));
     }
 
     @Test

@@ -167,9 +167,12 @@ public final class CsvObjectReader implements InputReader {
     private static void checkShape(Table table, List<String> row) {
         int columns = table.fields().size();
         if (row.size() < columns || !row.stream().skip(columns).allMatch(String::isBlank)) {
+            String separator = CsvLayout.name(table.separator());
+            String advice = row.size() < columns
+                    ? "Empty cells at the end of a row need their separator " + separator + " too"
+                    : "A cell that contains the separator " + separator + " needs quotes";
             throw new RecordFormatException("it has " + row.size() + (row.size() == 1 ? " cell" : " cells")
-                    + ", but the header names " + columns + ". A cell that contains the separator "
-                    + CsvLayout.name(table.separator()) + " needs quotes" + HEADER_ADVICE);
+                    + ", but the header names " + columns + ". " + advice + HEADER_ADVICE);
         }
         // The header of a second file starts with its byte-order mark.
         if (columns > 1

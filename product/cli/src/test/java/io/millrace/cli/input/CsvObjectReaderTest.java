@@ -47,7 +47,7 @@ class CsvObjectReaderTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             a,b/"x/y",2//1,2,3 | Line 5: it has 3 cells, but the header names 2
-            a,b/1,2/Total      | Line 3: it has 1 cell, but the header names 2
+            a,b/1,2/Total      | Line 3: it has 1 cell, but the header names 2. Empty cells at the end
             name/a, b/c, d     | Line 2: it has 2 cells, but the header names 1
             Report,,/a,b,c     | Line 2: it has 3 cells, but the header names 1
             Report//a;b/1;2/3  | Line 5: it has 1 cell

@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.FieldRoles.Role;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.regex.Pattern;
@@ -15,8 +16,23 @@ final class TextContents {
     private static final int DATE_LENGTH = 10;
     private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
     private static final CharMatcher NUMERAL = DIGIT.or(CharMatcher.anyOf(".,"));
+    private static final CharMatcher AROUND_NUMBER =
+            CharMatcher.anyOf(" +-%$€£¥").precomputed();
+    private static final Pattern SCIENTIFIC = Pattern.compile("\\d(\\.\\d+)?[eE][+-]?\\d{1,3}");
     private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\d\\d:\\d\\d.*)?");
     private static final Pattern OFFSET = Pattern.compile(".{16,}[+-](?!00:?00$)[\\d:]+");
+
+    /** The layouts of times that do not start with their largest unit, or not with a fixed number of digits. */
+    private static final Pattern UNSORTABLE_TIME = Pattern.compile(
+            """
+            \\d\\d?[./-]\\d\\d?[./-]\\d{4}([\\sT,].*)? | \\d\\d?/\\d\\d?/\\d\\d(\\s.*)? | \\d{4}/(\\d/\\d\\d?|\\d\\d/\\d)(\\s.*)?
+            | ([a-z]+,?\\s)? (\\d\\d?[\\s/-]MONTH[\\s/-]\\d\\d | MONTH\\s+\\d\\d?,?\\s\\d\\d[\\d:]) .*
+            | \\d(:\\d\\d){1,2} | \\d\\d?(:\\d\\d){1,2}\\s?[ap]m
+            """.replace("MONTH", "(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)[a-z]*"),
+            Pattern.COMMENTS | Pattern.CASE_INSENSITIVE);
+
+    /** Only the first strings are matched against that pattern, which is too slow for all. */
+    private final AtomicInteger samplesLeft = new AtomicInteger(20);
 
     private final AtomicReference<@Nullable String> firstTime = new AtomicReference<>();
     private final LongAdder numbers = new LongAdder();
@@ -26,11 +42,17 @@ final class TextContents {
     /** A time with another layout or offset than the first. */
     private volatile @Nullable String otherTime;
 
+    private volatile @Nullable String unsortableTime;
+
     void add(String text) {
         if (text.isEmpty()) {
             return;
         }
-        boolean mayMatch = text.length() <= LENGTH_MAX && text.charAt(0) <= '9';
+        if (samplesLeft.get() > 0) {
+            sample(text);
+        }
+        char start = text.charAt(0);
+        boolean mayMatch = text.length() <= LENGTH_MAX && (start <= '9' || AROUND_NUMBER.matches(start));
         if (mayMatch && isNumber(text)) {
             numbers.increment();
             if (firstNumber.isEmpty()) {
@@ -44,8 +66,22 @@ final class TextContents {
         }
     }
 
+    private void sample(String text) {
+        samplesLeft.decrementAndGet();
+        if (text.length() <= LENGTH_MAX && UNSORTABLE_TIME.matcher(text).matches()) {
+            unsortableTime = text;
+            samplesLeft.set(0);
+        }
+    }
+
     private static boolean isNumber(String text) {
-        return NUMERAL.matchesAllOf(text.startsWith("-") ? text.substring(1) : text) && DIGIT.matchesAnyOf(text);
+        String bare = AROUND_NUMBER.trimFrom(text);
+        if (NUMERAL.matchesAllOf(bare)) {
+            return DIGIT.matchesAnyOf(bare);
+        }
+        return bare.length() > 2
+                && !DIGIT.matches(bare.charAt(1))
+                && SCIENTIFIC.matcher(bare).matches();
     }
 
     /** A few numbers among names are meant as text. */
@@ -80,11 +116,16 @@ final class TextContents {
     }
 
     boolean hasNumbersOrTimes() {
-        return hasManyNumbers() || firstTime.get() != null;
+        return hasManyNumbers() || firstTime.get() != null || unsortableTime != null;
     }
 
     Optional<String> warning(String path, String name, FieldRoles roles) {
         boolean isOrdered = roles.has(name, Role.ORDERED);
+        if (unsortableTime != null && isOrdered) {
+            return Optional.of(path + " is text, so times such as '" + unsortableTime
+                    + "' are compared letter by letter. Convert it with its layout, as in strptime(" + path
+                    + ", '%d/%m/%Y').");
+        }
         if (hasManyNumbers() && isOrdered) {
             return Optional.of(
                     path + " is text with numbers such as '" + firstNumber + "', so '9' counts as more than '10'."

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -337,6 +338,12 @@ class TopicQueryTest {
                 "SELECT rank() OVER (ORDER BY price) FROM (SELECT value.* FROM t)",
                 "SELECT 1 FROM t WHERE value.price > '100'",
                 "SUMMARIZE SELECT value.price FROM t",
+                "WITH u(p) AS (SELECT value.price FROM t) SELECT max(p) FROM u",
+                "SELECT max(p) FROM (SELECT value.price FROM t) u(p)",
+                "SELECT max(p) FROM (SELECT '1' AS p UNION ALL SELECT value.price FROM t)",
+                "SELECT '1' UNION ALL SELECT value.price FROM t ORDER BY 1",
+                "SELECT max(COLUMNS(*)) FROM (SELECT value.price FROM t)",
+                "SELECT replace(trim(value.price), ',', '.') AS p FROM t ORDER BY p",
                 "SELECT min(value.local) FROM t",
                 "SELECT 1 FROM t WHERE value.at > '2026-01-01 10:30'")) {
             topics.query(sql);
@@ -345,11 +352,55 @@ class TopicQueryTest {
         for (String sql : List.of(
                 "SELECT value.price::DOUBLE AS price FROM t ORDER BY price",
                 "SELECT value.price, count(*) FROM t GROUP BY ALL ORDER BY 2",
+                "WITH u(p, n) AS (SELECT value.price, 1 FROM t) SELECT max(n), max(trim(p)::DOUBLE) FROM u",
                 "SELECT arg_max(value.price, time), max(value.local::TIMESTAMPTZ) FROM t",
                 "SELECT value.local FROM t WHERE value.at >= '2026-01-01' ORDER BY value.at")) {
             topics.query(sql);
             assertThat(topics.warnings).as(sql).isEmpty();
         }
+    }
+
+    @Test
+    void recognizesNumbersAndTimesInTheirCommonLayouts() {
+        List<String> numbers = List.of(" 9.50", "+9", "9e-05", "1.5E3", "$9.50", "€9", "9 %");
+        List<String> times = List.of(
+                "12/31/2025",
+                "1/2/26",
+                "31.12.2025 10:00",
+                "2026/1/31",
+                "Dec 31, 2025",
+                "Dec  1 10:00:00",
+                "Tue, 14 Nov 2023 22:13:20 GMT",
+                "10/Oct/2000:13:55:36 -0700",
+                "9:05",
+                "11:05 PM");
+        List<String> others = List.of("-", "e5", "3e4f", "May 5 report", "09:05", "2026/01/31", "2026-01-31");
+        List<String> all =
+                Stream.of(numbers, times, others).flatMap(List::stream).toList();
+        topics.values(
+                "t",
+                all.stream()
+                        .map(text -> "'f" + all.indexOf(text) + "':'" + text + "'")
+                        .collect(Collectors.joining(",", "{", "}")));
+        topics.query("SELECT value.* FROM t ORDER BY ALL");
+        numbers.forEach(text -> expectWarning("numbers such as '" + text + "'"));
+        times.forEach(text -> expectWarning("times such as '" + text + "'"));
+        assertThat(topics.warnings).hasSize(numbers.size() + times.size());
+    }
+
+    @Test
+    void acceptsConstantsAndNamedArgumentsInCorrectedFunctions() {
+        topics.add("t", 0, Instant.parse("2025-07-17T10:10:00Z").toEpochMilli(), null, null);
+        topics.engine.execute("SET TimeZone = 'Europe/Berlin'");
+        Map.of(
+                        "date_trunc('hour', INTERVAL 100 MINUTE)", "01:00:00",
+                        "time_bucket(INTERVAL 1 HOUR, TIME '12:10:00')", "12:00:00",
+                        "date_trunc(\"timestamp\" := time, part := 'day')", "2025-07-17T00:00:00+02:00",
+                        "time_bucket('1 day', time, timezone := 'UTC')", "2025-07-17T02:00:00+02:00",
+                        "time_bucket(bucket_width := '1 day', \"timestamp\" := time, \"offset\" := INTERVAL 1 HOUR)",
+                                "2025-07-17T03:00:00+02:00",
+                        "repeat(string := 'a', count := 2)", "aa")
+                .forEach((call, result) -> expect("SELECT " + call + " FROM t", result));
     }
 
     @Test

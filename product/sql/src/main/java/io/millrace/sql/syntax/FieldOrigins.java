@@ -21,10 +21,13 @@ final class FieldOrigins {
             Set.of("list_transform", "list_apply", "array_transform", "array_apply", "apply");
 
     private final Signatures signatures;
+    private final Set<String> transparent;
     private final ListMultimap<String, JsonNode> aliases = ArrayListMultimap.create();
 
-    FieldOrigins(JsonNode tree, Signatures signatures) {
+    /** @param transparent further functions that count as passing on their first argument */
+    FieldOrigins(JsonNode tree, Signatures signatures, Set<String> transparent) {
         this.signatures = signatures;
+        this.transparent = transparent;
         addAliases(tree);
     }
 
@@ -44,7 +47,46 @@ final class FieldOrigins {
                     .findValues("column_names")
                     .forEach(parameter -> aliases.put(lower(parameter.path(0).asText()), arguments.getFirst()));
         }
+        addColumns(node.path("aliases").valueStream().map(JsonNode::asText).toList(), node.path("query_node"));
+        addColumns(
+                node.path("column_name_alias")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .toList(),
+                node.at("/subquery/node"));
+        if (node.has("setop_type")) {
+            selectLists(node)
+                    .findFirst()
+                    .ifPresent(first -> addColumns(
+                            first.valueStream().map(FieldOrigins::columnName).toList(), node));
+        }
         node.forEach(this::addAliases);
+    }
+
+    /** Notes names that stand for the columns of a query by their positions. */
+    private void addColumns(List<String> names, JsonNode query) {
+        selectLists(query).forEach(items -> {
+            for (int i = 0; i < names.size() && items.has(i) && !isStar(items.path(i)); i++) {
+                aliases.put(lower(names.get(i)), items.path(i));
+            }
+        });
+    }
+
+    private static String columnName(JsonNode item) {
+        String alias = item.path("alias").asText();
+        return alias.isEmpty() && item.has("column_names") ? path(item).getLast() : alias;
+    }
+
+    /** Returns the selected columns of a query, or of each part of a UNION that matches them by position. */
+    static Stream<JsonNode> selectLists(JsonNode query) {
+        if (query.path("setop_type").asText().matches("UNION|EXCEPT|INTERSECT")) {
+            return query.path("children").valueStream().flatMap(FieldOrigins::selectLists);
+        }
+        return query.has("select_list") ? Stream.of(query.path("select_list")) : Stream.empty();
+    }
+
+    static boolean isStar(JsonNode node) {
+        return node.path("class").asText().equals("STAR");
     }
 
     Set<String> of(JsonNode expression) {
@@ -111,6 +153,7 @@ final class FieldOrigins {
         }
         boolean keepsType = isExtraction(node)
                 || function.equals("unnest")
+                || transparent.contains(function)
                 || signatures.resultTypes(node).stream().anyMatch(Signatures::isGeneric);
         return keepsType ? arguments.subList(0, 1) : List.of();
     }

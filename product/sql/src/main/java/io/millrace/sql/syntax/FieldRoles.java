@@ -40,6 +40,10 @@ public final class FieldRoles {
 
     private final Signatures signatures;
     private final FieldOrigins origins;
+
+    /** Also follows the functions that tidy a number or a time in text, but leave it text. */
+    private final FieldOrigins orderedOrigins;
+
     private final Set<String> tables = new HashSet<>();
     private final SetMultimap<String, Role> roles = LinkedHashMultimap.create();
     private final SetMultimap<String, String> nested = LinkedHashMultimap.create();
@@ -48,7 +52,8 @@ public final class FieldRoles {
 
     public FieldRoles(JsonNode tree, Signatures signatures) {
         this.signatures = signatures;
-        this.origins = new FieldOrigins(tree, signatures);
+        this.origins = new FieldOrigins(tree, signatures, Set.of());
+        this.orderedOrigins = new FieldOrigins(tree, signatures, Set.of("trim", "ltrim", "rtrim", "replace"));
         addTables(tree);
         visit(tree);
     }
@@ -100,8 +105,8 @@ public final class FieldRoles {
             shareType(FieldOrigins.branches(node));
         } else if (node.has("function_name")) {
             call(node, arguments);
-        } else if (node.has("select_list")) {
-            select(node);
+        } else if (node.has("select_list") || node.has("setop_type")) {
+            FieldOrigins.selectLists(node).forEach(items -> select(node, items));
         } else if (node.path("show_type").asText().equals("SUMMARY")) {
             roles.put(EVERY_FIELD, Role.ORDERED);
         }
@@ -161,6 +166,9 @@ public final class FieldRoles {
             arguments.forEach(argument -> mark(argument, Role.ORDERED));
         } else if (ORDERS_FIRST.matcher(function).matches() && !arguments.isEmpty()) {
             mark(arguments.getFirst(), Role.ORDERED);
+            if (FieldOrigins.isStar(arguments.getFirst())) {
+                roles.put(EVERY_FIELD, Role.ORDERED);
+            }
         } else if (ORDERS_SECOND.matcher(function).matches() && arguments.size() > 1) {
             mark(arguments.get(1), Role.ORDERED);
         } else if (function.matches("nullif|ifnull|(list|array)_(contains|has|position)")) {
@@ -224,8 +232,7 @@ public final class FieldRoles {
     }
 
     /** Resolves the keys that stand for selected columns: numbers, ALL and DISTINCT. */
-    private void select(JsonNode select) {
-        JsonNode items = select.path("select_list");
+    private void select(JsonNode select, JsonNode items) {
         select.path("group_expressions").forEach(key -> markKey(key, items, Role.MATCHED));
         boolean matchesItems = select.path("aggregate_handling").asText().equals("FORCE_AGGREGATES");
         for (JsonNode modifier : select.path("modifiers")) {
@@ -239,21 +246,18 @@ public final class FieldRoles {
 
     private void markKey(JsonNode key, JsonNode items, Role role) {
         boolean isPosition = key.at("/literal/kind").asText().equals("INTEGER");
-        boolean hasStar = items.valueStream().anyMatch(FieldRoles::isStar);
-        if ((isPosition || isStar(key)) && hasStar) {
+        boolean hasStar = items.valueStream().anyMatch(FieldOrigins::isStar);
+        if ((isPosition || FieldOrigins.isStar(key)) && hasStar) {
             roles.put(EVERY_FIELD, role);
-        } else if (isStar(key)) {
+        } else if (FieldOrigins.isStar(key)) {
             items.forEach(item -> mark(item, role));
         } else {
             mark(isPosition ? items.path(key.at("/literal/text").asInt() - 1) : key, role);
         }
     }
 
-    private static boolean isStar(JsonNode node) {
-        return node.path("class").asText().equals("STAR");
-    }
-
     private void mark(JsonNode expression, Role role) {
-        origins.of(expression).forEach(name -> roles.put(name, role));
+        FieldOrigins followed = role == Role.ORDERED ? orderedOrigins : origins;
+        followed.of(expression).forEach(name -> roles.put(name, role));
     }
 }

@@ -6,7 +6,7 @@ import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.network.frame.MemoryBudget;
 import io.millrace.network.frame.NetworkTraffic;
 import io.millrace.network.frame.ResponseMemory;
-import io.millrace.network.peer.ClientDetours;
+import io.millrace.network.detour.ClientDetours;
 import io.millrace.security.acl.Authorizer;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;

@@ -13,7 +13,7 @@ import io.millrace.network.frame.FrameReader;
 import io.millrace.network.frame.MemoryBudget;
 import io.millrace.network.frame.NetworkTraffic;
 import io.millrace.network.frame.ResponseMemory;
-import io.millrace.network.peer.ClientDetours;
+import io.millrace.network.detour.ClientDetours;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.network.stats.ListenerStats;
 import io.millrace.security.acl.Authorizer;

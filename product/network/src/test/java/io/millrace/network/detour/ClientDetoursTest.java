@@ -1,4 +1,4 @@
-package io.millrace.network.peer;
+package io.millrace.network.detour;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.millrace.network.peer;
+package io.millrace.network.detour;
 
 import java.net.InetAddress;
 import java.time.Duration;

@@ -4,7 +4,6 @@ import com.fasterxml.jackson.core.JacksonException;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.StreamReadConstraints;
 import com.google.common.base.Utf8;
 import com.google.common.primitives.Longs;
 import com.google.protobuf.CodedOutputStream;
@@ -34,11 +33,10 @@ final class OtlpJson {
 
     private static final Pattern UNPAIRED_SURROGATE = Pattern.compile("\\p{Cs}");
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder()
-                    .maxNestingDepth(OtlpProtobuf.DEPTH_MAX)
-                    .build())
-            .build();
+    /** Deeper messages are left empty. What contains them still has too many levels for {@link OtlpProtobuf#parse}, which refuses it. */
+    private static final int CONVERTED_DEPTH_MAX = OtlpProtobuf.DEPTH_MAX + 10;
+
+    private static final JsonFactory FACTORY = new JsonFactory();
 
     private OtlpJson() {}
 
@@ -53,7 +51,7 @@ final class OtlpJson {
         try (JsonParser json = FACTORY.createParser(body)) {
             try {
                 json.nextToken();
-                byte[] logs = message(json, LogsData.getDescriptor());
+                byte[] logs = message(json, LogsData.getDescriptor(), 0);
                 require(json.nextToken() == null, "the end of the body");
                 return logs;
             } catch (IllegalArgumentException e) {
@@ -76,8 +74,12 @@ final class OtlpJson {
         }
     }
 
-    private static byte[] message(JsonParser json, Descriptor type) throws IOException {
+    private static byte[] message(JsonParser json, Descriptor type, int depth) throws IOException {
         require(json.isExpectedStartObjectToken(), "an object");
+        if (depth > CONVERTED_DEPTH_MAX) {
+            json.skipChildren();
+            return new byte[0];
+        }
         var bytes = new ByteArrayOutputStream();
         var out = CodedOutputStream.newInstance(bytes, OtlpProtobuf.BUFFER_BYTES);
         while (json.nextValue() != JsonToken.END_OBJECT) {
@@ -87,10 +89,10 @@ final class OtlpJson {
             } else if (field.isRepeated()) {
                 require(json.isExpectedStartArrayToken(), "an array");
                 while (json.nextToken() != JsonToken.END_ARRAY) {
-                    value(json, field, out);
+                    value(json, field, out, depth);
                 }
             } else {
-                value(json, field, out);
+                value(json, field, out, depth);
             }
         }
         out.flush();
@@ -106,10 +108,11 @@ final class OtlpJson {
         return null;
     }
 
-    private static void value(JsonParser json, FieldDescriptor field, CodedOutputStream out) throws IOException {
+    private static void value(JsonParser json, FieldDescriptor field, CodedOutputStream out, int depth)
+            throws IOException {
         int number = field.getNumber();
         if (field.getType() == FieldDescriptor.Type.MESSAGE) {
-            out.writeByteArray(number, message(json, field.getMessageType()));
+            out.writeByteArray(number, message(json, field.getMessageType(), depth + 1));
             return;
         }
         require(json.currentToken().isScalarValue(), "a single value");

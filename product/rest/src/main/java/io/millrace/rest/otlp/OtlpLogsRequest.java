@@ -35,7 +35,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /**
  * One export of logs. It parses one entry at a time, because a whole request can take 40 times its size. Exporters drop all entries of a refused
- * request, so entries that are too large are left out and reported as a partial success.
+ * request, so entries that are too large or too deep are left out and reported as a partial success.
  */
 public final class OtlpLogsRequest implements RecordIntake.BodyFormat {
     private static final String PROTOBUF = "application/x-protobuf";
@@ -139,7 +139,16 @@ public final class OtlpLogsRequest implements RecordIntake.BodyFormat {
                     parse(InstrumentationScope.parser(), InstrumentationScope.getDescriptor(), scopeBytes);
             forEach(ofScope, ScopeLogs.LOG_RECORDS_FIELD_NUMBER, entry -> {
                 if (admits(upload, sharedBytes + entry.size())) {
-                    LogRecord parsed = parse(LogRecord.parser(), LogRecord.getDescriptor(), entry);
+                    LogRecord parsed;
+                    try {
+                        parsed = parse(LogRecord.parser(), LogRecord.getDescriptor(), entry);
+                    } catch (OtlpProtobuf.TooManyLevelsException _) {
+                        reject(
+                                upload,
+                                "is nested too deeply: it has more than " + OtlpProtobuf.DEPTH_MAX
+                                        + " levels of messages");
+                        return;
+                    }
                     ByteBuffer value = ByteBuffer.wrap(LogEntryJson.of(parsed, resource, scope));
                     var outgoing = new OutgoingRecord(OutgoingRecord.ANY_PARTITION, nowMs, null, value);
                     limits.problem(outgoing.bytes(), topic)

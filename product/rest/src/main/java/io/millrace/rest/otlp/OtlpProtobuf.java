@@ -23,6 +23,15 @@ final class OtlpProtobuf {
         void visit(ByteString message) throws IOException;
     }
 
+    /** A message has more than {@link #DEPTH_MAX} levels. */
+    static final class TooManyLevelsException extends InvalidProtocolBufferException {
+        private static final long serialVersionUID = 1;
+
+        TooManyLevelsException() {
+            super("it has more than " + DEPTH_MAX + " levels");
+        }
+    }
+
     private OtlpProtobuf() {}
 
     /** Replaces invalid UTF-8 with U+FFFD. Exporters pass on any bytes of a log file, and drop all entries of a refused request. */
@@ -37,7 +46,7 @@ final class OtlpProtobuf {
 
     private static ByteString withValidStrings(Descriptor type, ByteString message, int depth) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw new InvalidProtocolBufferException("it has more than " + DEPTH_MAX + " levels");
+            throw new TooManyLevelsException();
         }
         CodedInputStream input = open(message);
         ByteString.Output bytes = ByteString.newOutput();

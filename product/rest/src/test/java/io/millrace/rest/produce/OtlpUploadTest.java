@@ -47,14 +47,36 @@ class OtlpUploadTest {
     }
 
     @Test
-    void refusesTruncatedAndTooDeepProtobuf() {
+    void refusesTruncatedProtobuf() {
+        String value = field(1, "café").substring(0, 5);
+        assertThatThrownBy(() -> decode(true, field(1, field(2, field(2, field(5, value))))))
+                .hasMessageContaining("not an ExportLogsServiceRequest");
+    }
+
+    @Test
+    void leavesOutAProtobufEntryThatIsTooDeep() throws IOException {
         String deep = "";
         for (int level = 0; level < 2_000; level++) {
             deep = field(5, field(1, deep));
         }
-        for (String value : List.of(deep, field(1, "café").substring(0, 5))) {
-            assertThatThrownBy(() -> decode(true, field(1, field(2, field(2, field(5, value))))))
-                    .hasMessageContaining("not an ExportLogsServiceRequest");
+        String entry = field(2, field(5, deep));
+
+        assertThat(decode(true, field(1, field(2, entry + field(2, field(12, "next"))))))
+                .singleElement()
+                .asString()
+                .startsWith("{'eventName':'next',");
+        assertThatThrownBy(() -> decode(true, field(1, field(2, entry))))
+                .hasMessageContaining("Entry 1 is nested too deeply");
+    }
+
+    @Test
+    void storesAJsonEntryWholeOrLeavesItOutIfItIsTooDeep() throws IOException {
+        for (int levels : List.of(33, 34, 36, 40, 200)) {
+            String body = "{'kvlistValue':{'values':[{'key':'k','value':".repeat(levels) + "{'intValue':7}"
+                    + "}]}}".repeat(levels);
+
+            assertThat(decodeJson("{'body':" + body + "},{'eventName':'next'}"))
+                    .startsWith(levels == 33 ? "{'body':" + "{'k':".repeat(levels) + "7}" : "{'eventName':'next',");
         }
     }
 

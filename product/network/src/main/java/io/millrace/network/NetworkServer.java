@@ -154,6 +154,11 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         detours.setPatience(patience);
     }
 
+    /** Whether this broker has had no controller for so long that the others may have fenced it. */
+    public boolean sendsClientsAway() {
+        return detours.isActive();
+    }
+
     private @Nullable RequestService service() {
         return refusingClients ? null : service;
     }

@@ -72,6 +72,10 @@ public final class RestService implements HttpRoutes.Handler {
      * cluster. Replicas do not count, because every broker passes requests on to the leaders.
      */
     private HttpAnswer health() {
+        // A broker that is cut off never learns that it is fenced.
+        if (sources.broker().network().sendsClientsAway()) {
+            return HttpAnswer.error(503, "This broker has no controller. Use another broker");
+        }
         BrokerRegistration broker =
                 sources.metadata().image().brokers().get(sources.broker().id());
         return broker != null && broker.active()

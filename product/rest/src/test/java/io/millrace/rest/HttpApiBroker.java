@@ -94,6 +94,10 @@ final class HttpApiBroker implements AutoCloseable {
         allow("ann", ResourceType.GROUP, "*");
     }
 
+    void sendClientsAway(Duration patience) {
+        broker.users().network().sendClientsAway(patience);
+    }
+
     private static RegistryResponse emptyRegistry(RegistryRequest request) {
         return request.target().startsWith("/schemas/")
                 ? new RegistryResponse(404, "{\"error_code\":40403,\"message\":\"Schema not found\"}")

@@ -274,6 +274,18 @@ class HttpReadTest {
     }
 
     @Test
+    void failsHealthChecksWithoutAController() throws Exception {
+        api.sendClientsAway(Duration.ofSeconds(1));
+        try {
+            assertThat(api.open("nobody", "GET /v1/health", "").json(503).toString())
+                    .contains("no controller");
+        } finally {
+            api.sendClientsAway(Duration.ZERO);
+        }
+        api.open("nobody", "GET /v1/health", "").json(200);
+    }
+
+    @Test
     void reportsDeletedRecordsAndARecreatedTopic() throws Exception {
         api.create("gaps", 1);
         api.send("gaps", 0, "a", "b", "c", "d");

@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.rest.RestException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -100,6 +101,11 @@ final class QueueMemberships {
                 new RestException(409, cause.getMessage() + " Choose another name for the queue.");
             // Each request checks its own permissions. This refusal may concern another user.
             case AuthorizationException _ -> new RestException(503, cause.getMessage());
+            case IOException _ ->
+                new RestException(
+                        503,
+                        "Cannot reach the coordinator of the group: " + cause.getMessage()
+                                + ". If that lasts, see 'millrace doctor'");
             default -> RestException.of(cause);
         };
     }

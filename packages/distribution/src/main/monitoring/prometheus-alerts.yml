@@ -87,6 +87,12 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has dropped jobs that belong in a dead-letter topic"
           description: "`millrace doctor` names the queue and the cause. The log of the broker has the offsets."
+      - alert: MillraceJobsDeleted
+        expr: increase(millrace_share_group_deleted_records_total[1h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "Retention or a purge has deleted unfinished jobs of a queue on {{ $labels.instance }}"
+          description: "The log of the broker names the queue and the partition. Add workers, or raise the retention of the topic."
       - alert: MillraceRequestErrors
         expr: >
           sum by (instance, api) (rate(millrace_request_errors_total{api=~"Produce|Fetch"}[5m]))

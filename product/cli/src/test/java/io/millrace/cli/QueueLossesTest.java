@@ -139,6 +139,48 @@ class QueueLossesTest {
     }
 
     @Test
+    void countsJobsThatAreDeletedBeforeTheyAreFinished() {
+        commands.run("queue create purged --topic purged");
+        send("purged", 7);
+        settle("purged", "purged", "accept", 2);
+
+        deleteBefore("purged", 6);
+
+        assertThat(commands.run(ExitCode.FAILED, "doctor --group purged --observe 1"))
+                .contains("They get no dead letter");
+        settle("purged", "purged", "accept", 1);
+        awaitMetric("millrace_share_group_deleted_records_total 4.0");
+    }
+
+    @Test
+    void marksTheLagThatLeavesOutAnAddedPartition() {
+        commands.run("queue create grown --topic grown");
+        commands.run("topic alter grown --partitions 2");
+        post("topics/grown/records?format=lines&partition=1", "a\nb\n");
+
+        awaitMetric("millrace_consumer_uncommitted_partitions{group=\"grown\",topic=\"grown\"} 1.0");
+        assertThat(commands.run("group lag")).containsPattern("grown .* 0\\+");
+
+        commands.run("queue create grown --topic grown");
+        awaitMetric("millrace_consumer_lag_records{group=\"grown\",topic=\"grown\"} 2.0");
+    }
+
+    @Test
+    void warnsOfLettersThatStayInThePreviousDeadLetterTopic() {
+        commands.run("queue create moved --topic moved");
+        send("moved", 1);
+        settle("moved", "moved", "reject", 1);
+        awaitLetters("moved", 1);
+        assertThat(commands.run("queue create moved --attempts 3")).doesNotContain("stay in");
+
+        assertThat(commands.run("queue create moved --dead-letters dlq.next"))
+                .contains("stay in topic dlq.moved: 1.", "queue create moved --dead-letters dlq.moved");
+
+        assertThat(commands.run("queue create moved --dead-letters dlq.moved")).doesNotContain("stay in");
+        assertThat(commands.run("queue redrive moved")).contains("Gave 1 record");
+    }
+
+    @Test
     void lettersStayAsLongAsTheirJobs() {
         commands.run("topic create lasting -c retention.ms=900000000");
 

@@ -245,7 +245,7 @@ final class StandaloneServices implements AutoCloseable {
     }
 
     CoordinatedGroups coordinatedGroups() {
-        return new CoordinatedGroups(groups, new GroupPositionReader(requests, StandaloneBroker.ID));
+        return new CoordinatedGroups(groups, new GroupPositionReader(requests, StandaloneBroker.ID, metadata::image));
     }
 
     List<Operation<?, ?>> operations(ClusterActivity activity) {

@@ -70,7 +70,8 @@ final class MonitoringSetup {
         this.network = network;
         this.opened = opened;
         this.health = new BrokerHealth(broker.metadata(), broker.replicas(), failure);
-        this.groups = new CoordinatedGroups(broker.groups(), new GroupPositionReader(requests, broker.brokerId()));
+        this.groups = new CoordinatedGroups(
+                broker.groups(), new GroupPositionReader(requests, broker.brokerId(), broker.metadata()::image));
         this.leaders = new LeaderLogs(broker.metadata()::image, broker.replicas(), requests);
         BrokerActivity local = opened.add(new BrokerActivity(
                 broker.metadata(),

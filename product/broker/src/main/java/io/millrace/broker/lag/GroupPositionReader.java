@@ -1,5 +1,6 @@
 package io.millrace.broker.lag;
 
+import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.BrokerRequests;
 import java.io.IOException;
 import java.util.HashMap;
@@ -8,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
@@ -32,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the positions of groups of any type from their coordinator. Blocks. */
-public record GroupPositionReader(BrokerRequests requests, int coordinator) {
+public record GroupPositionReader(BrokerRequests requests, int coordinator, Supplier<ClusterImage> image) {
     private static final Logger LOG = LoggerFactory.getLogger(GroupPositionReader.class);
     /** The last version with topic names. */
     private static final short FETCH_VERSION = 9;
@@ -44,8 +46,8 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator) {
     private static final long SHARE_SECONDS_MAX = 3;
 
     /**
-     * Returns the position of each group in the partitions that it has an offset in, or that a member has. A group whose
-     * positions cannot be read is missing.
+     * Returns the position of each group in the partitions that it has an offset in, or that a member has. A share group has all
+     * partitions of its topics. A group whose positions cannot be read is missing.
      */
     public Map<String, Map<TopicPartition, GroupPosition>> of(List<ListedGroup> groups) throws IOException {
         Map<String, Map<TopicPartition, GroupPosition>> positions = new HashMap<>();
@@ -149,7 +151,7 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator) {
                 .forEach(group -> positions.put(group.groupId(), positions(group)));
     }
 
-    private static Map<TopicPartition, GroupPosition> positions(DescribeShareGroupOffsetsResponseGroup group) {
+    private Map<TopicPartition, GroupPosition> positions(DescribeShareGroupOffsetsResponseGroup group) {
         Map<TopicPartition, GroupPosition> positions = new HashMap<>();
         group.topics()
                 .forEach(topic -> topic.partitions()
@@ -158,6 +160,17 @@ public record GroupPositionReader(BrokerRequests requests, int coordinator) {
                                 partition.errorCode() == Errors.NONE.code()
                                         ? new GroupPosition(partition.startOffset(), partition.lag())
                                         : GroupPosition.UNREADABLE)));
+        ClusterImage cluster = image.get();
+        for (var topic : group.topics()) {
+            // A partition that was added has no state until a worker reads it.
+            int count = cluster.topic(topic.topicName())
+                    .filter(found -> found.id().equals(topic.topicId()))
+                    .map(found -> found.partitions().size())
+                    .orElse(0);
+            for (int index = 0; index < count; index++) {
+                positions.putIfAbsent(new TopicPartition(topic.topicName(), index), GroupPosition.UNCOMMITTED);
+            }
+        }
         return positions;
     }
 

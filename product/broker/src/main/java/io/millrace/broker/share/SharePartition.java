@@ -10,6 +10,7 @@ import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.coordinator.share.delivery.DeadLetters;
 import io.millrace.coordinator.share.delivery.Redrive;
 import io.millrace.coordinator.share.delivery.ShareDeliveries;
+import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.operation.RedriveCounts;
 import io.millrace.protocol.operation.ShareWaits;
 import io.millrace.replication.partition.Partition;
@@ -168,6 +169,9 @@ public final class SharePartition {
                     read -> current.acquire(memberId, read, recordsMax, isExact, now));
             changed(current);
             if (locked == null) {
+                if (reportDeleted(current)) {
+                    var _ = writer.write(); // no acknowledgement follows that would store the new start
+                }
                 return reader.isDownloading(current) ? AcquiredRecords.DOWNLOADING : AcquiredRecords.NONE;
             }
             long deadlineMs = now.steadyMs() + settings.limits().lockMs();
@@ -180,6 +184,28 @@ public final class SharePartition {
         }
         return new AcquiredRecords(
                 TrimmedBatches.of(locked.batches(), locked.ranges()), locked.ranges(), mayBeSent, false);
+    }
+
+    /** Reports unfinished records that the log has deleted. The caller stores the state, so that no later load reports them again. */
+    private boolean reportDeleted(ShareDeliveries current) {
+        long count = current.takeDeletedOffsets();
+        if (count > 0) {
+            environment.deadLetterCounts().deleted().add(count);
+            LOG.warn(
+                    "Retention or a purge has deleted up to {} records of {} that share group {} had not finished."
+                            + " They get no dead letter. Add workers, or raise the retention of the topic",
+                    count,
+                    environment
+                                    .image()
+                                    .get()
+                                    .topic(key.topicId())
+                                    .map(TopicImage::name)
+                                    .orElse("?")
+                            + '-'
+                            + key.partition(),
+                    key.groupId());
+        }
+        return count > 0;
     }
 
     /** Applies the present settings of the group, and returns them. */
@@ -389,6 +415,7 @@ public final class SharePartition {
         if (closed || current == null) {
             return CompletableFuture.completedFuture(Errors.NOT_LEADER_OR_FOLLOWER);
         }
+        var _ = reportDeleted(current);
         return environment
                 .states()
                 .submit(new ShareStateRequest.Write(

@@ -100,7 +100,9 @@ public record GroupChecks(Diagnosis diagnosis, String groupId, GroupFacts group)
                         seen.known(),
                         each -> each.committed() >= 0
                                 && each.committed() < each.log().start()),
-                "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
+                group.type() == GroupType.SHARE
+                        ? "They get no dead letter, and workers go on with the oldest record. Raise retention.ms to avoid this."
+                        : "Consumers with auto.offset.reset=none fail until 'millrace group reset'. Raise retention.ms to avoid this.");
         QueueChecks.explain(diagnosis, seen.waits());
         List<Progress> behind = seen.known().stream()
                 .filter(Progress::isBehind)

@@ -10,6 +10,7 @@ import io.millrace.cli.report.AdminFacts;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
+import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -128,7 +129,9 @@ final class QueueCreateCommand extends AdminCommand {
             risks.addAll(QueueRetention.ofLetters(
                     group, limits(admin, letters), jobs.stream().toList()));
         }
+        Optional<String> leftBehind = deadLetters == null ? Optional.empty() : lettersLeftBehind(admin, letters);
         set(admin, resource, settings, false);
+        leftBehind.ifPresent(this::warn);
         if (topic != null && "earliest".equalsIgnoreCase(settings.get(RESET))) {
             start(admin, topic, created.contains(topic));
         }
@@ -140,6 +143,20 @@ final class QueueCreateCommand extends AdminCommand {
         text.append(
                 "Try it: millrace consume " + Objects.requireNonNullElse(topic, "TOPIC") + " --share " + group + '\n');
         printTextOrJson(text.toString(), JsonText.object("group", group, "created", created, "config", settings));
+    }
+
+    /** Counts and redrives use only the present dead-letter topic of a group. */
+    private Optional<String> lettersLeftBehind(Admin admin, String next) {
+        try {
+            return DeadLetterReport.of(operations(admin), group)
+                    .filter(row -> !row.topic().equals(next) && (row.count() > 0 || !row.isComplete()))
+                    .map(row -> "Dead letters that stay in topic " + row.topic() + ": "
+                            + (row.isComplete() ? "" : "at least ") + row.count()
+                            + ". They are no longer counted. To redrive them, first run: millrace queue create " + group
+                            + " --dead-letters " + row.topic());
+        } catch (ApiException e) {
+            return Optional.of("Cannot check whether the previous dead-letter topic has letters: " + e.getMessage());
+        }
     }
 
     private TopicLimits limits(Admin admin, String name) {

@@ -77,7 +77,9 @@ record GroupReports(ConsoleSources sources, ClientAccess access) {
                 .toList();
         theirs.forEach(group -> all.listed()
                 .add(new Group(group.groupId(), group.groupState(), group.groupType(), group.protocolType(), broker)));
-        all.positions().putAll(new GroupPositionReader(sources.activity().requests(), broker).of(theirs));
+        all.positions()
+                .putAll(new GroupPositionReader(sources.activity().requests(), broker, sources.metadata()::image)
+                        .of(theirs));
         if (!theirs.stream().allMatch(group -> all.positions().containsKey(group.groupId()))) {
             all.missingBrokers().add(broker);
         }

@@ -38,6 +38,10 @@ record ShareGroupMetrics(SharePartitions partitions) implements MetricsSource {
         metrics.sample(letters.written().sum(), "result", "written");
         metrics.sample(letters.incomplete().sum(), "result", "incomplete");
         metrics.sample(letters.dropped().sum(), "result", "dropped");
+        metrics.counter(
+                "millrace_share_group_deleted_records_total",
+                "Offsets that retention or a purge has deleted before a share group finished them.");
+        metrics.sample(letters.deleted().sum());
     }
 
     private static void add(

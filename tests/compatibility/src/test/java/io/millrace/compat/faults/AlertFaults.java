@@ -142,6 +142,19 @@ final class AlertFaults implements AutoCloseable {
                 .isZero();
     }
 
+    /** Deletes the first job of a new queue, and accepts the second. */
+    void purgeJob(String queue) throws Exception {
+        StartedBroker broker = cluster.broker(0);
+        assertThat(broker.millrace("queue", "create", queue, "--topic", queue).exitCode())
+                .isZero();
+        write(queue, 1, 10);
+        assertThat(broker.millrace("topic", "purge", queue).exitCode()).isZero();
+        write(queue, 1, 10);
+        assertThat(broker.millrace("consume", queue, "--share", queue, "--count", "1")
+                        .exitCode())
+                .isZero();
+    }
+
     void sendTooLargeRecord() {
         assertThatThrownBy(() -> write("strict", 1, 2_000)).hasCauseInstanceOf(RecordTooLargeException.class);
     }

@@ -58,6 +58,7 @@ class AlertsIT {
                     new Case(faults -> faults.commit("stopped", 0), "group='stopped'", "ConsumerBehind"),
                     new Case(faults -> faults.rejectJob("kept", true), "group='kept'", "DeadLetters"),
                     new Case(faults -> faults.rejectJob("lost", false), "job='millrace'", "DeadLettersDropped"),
+                    new Case(faults -> faults.purgeJob("purged"), "job='millrace'", "JobsDeleted"),
                     new Case(NOTHING, AlertFaults::sendTooLargeRecord, "api='Produce'", List.of("RequestErrors")),
                     new Case(
                             AlertFaults::addUnknownHistory,

@@ -34,6 +34,7 @@ public final class ShareDeliveries {
     private final WaitingRecords waits;
     private DeliveryLimits limits;
     private boolean hasMemory = true;
+    private long deletedOffsets;
     /** Ends behind the end offset if a fetch has locked only a part of a record batch. */
     private InFlightBatch newestBatch = InFlightBatch.NONE;
 
@@ -140,12 +141,20 @@ public final class ShareDeliveries {
                 // A locked record keeps the next one with its key from being delivered.
                 boolean holdsKey = limits.waits().isKeyOrdered() && range.value() instanceof Acquired;
                 if (range.value().isPending() && !holdsKey) {
+                    deletedOffsets += range.size();
                     waits.end(range.first(), range.last(), DeliveryWindow.FINISHED);
                 }
             }
             waits.skip(window.startOffset(), logStartOffset - 1);
             window.advanceStart();
         }
+    }
+
+    /** Returns the number of unfinished offsets that {@link #logStartsAt} has finished since the last call. */
+    public long takeDeletedOffsets() {
+        long count = deletedOffsets;
+        deletedOffsets = 0;
+        return count;
     }
 
     /**

@@ -25,6 +25,9 @@ class ShareDeliveriesTest {
 
         deliveries.logStartsAt(10);
 
+        assertThat(deliveries.takeDeletedOffsets()).isEqualTo(8);
+        deliveries.logStartsAt(10);
+        assertThat(deliveries.takeDeletedOffsets()).isZero();
         assertThat(deliveries.deadLetters()).containsExactly(new DeadLetters(1, 2, 1, true));
         assertThat(deliveries.nextOffset()).isEqualTo(10);
         deliveries.deadLettersWritten(deliveries.deadLetters());

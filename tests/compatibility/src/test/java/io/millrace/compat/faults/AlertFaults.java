@@ -145,6 +145,8 @@ final class AlertFaults implements AutoCloseable {
     /** Deletes the first job of a new queue, and accepts the second. */
     void purgeJob(String queue) throws Exception {
         StartedBroker broker = cluster.broker(0);
+        assertThat(broker.millrace("topic", "create", queue, "-p", "1").exitCode())
+                .isZero();
         assertThat(broker.millrace("queue", "create", queue, "--topic", queue).exitCode())
                 .isZero();
         write(queue, 1, 10);

@@ -25,8 +25,8 @@ public final class ObserverContacts {
     /** Between the attempts at two observers. Each costs a TLS handshake. */
     private static final long TRY_INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** Longer than one attempt can take. */
-    private static final long UNREACHABLE_AFTER_NANOS = Duration.ofSeconds(5).toNanos();
+    /** Longer than two attempts can take, which also time out on a busy broker. */
+    private static final long UNREACHABLE_AFTER_NANOS = Duration.ofSeconds(8).toNanos();
 
     private final PeerNetwork network;
     private final MetadataFeed feed;

@@ -3,6 +3,8 @@ package io.millrace.cli.command;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.schemas.RegistryUnavailableException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
@@ -35,6 +37,16 @@ public final class CommandErrors {
                                 + " matches the listener.");
             case TopicExistsException e ->
                 failure(ExitCode.FAILED, e, message + ". --if-not-exists skips topics that exist.");
+            case SslAuthenticationException e
+            when rootCause(e) instanceof CertificateNotYetValidException
+                    || rootCause(e) instanceof CertificateExpiredException ->
+                failure(
+                        ExitCode.FAILED,
+                        e,
+                        "TLS handshake failed: the broker's certificate is not valid at this time ("
+                                + message(rootCause(e))
+                                + "). Check the clocks of both machines, and renew the certificate. A Millrace broker"
+                                + " renews a certificate of its cluster when it restarts.");
             case SslAuthenticationException e ->
                 failure(
                         ExitCode.FAILED,

@@ -2,10 +2,21 @@ package io.millrace.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.security.cert.CertificateNotYetValidException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class CommandErrorsTest {
+    @Test
+    void namesTheClockIfACertificateIsNotValidYet() {
+        var cause = new CertificateNotYetValidException("NotBefore: 2046");
+
+        assertThat(CommandErrors.explain(new SslAuthenticationException("SSL handshake failed", cause)))
+                .hasMessageContaining("NotBefore: 2046")
+                .hasMessageContaining("Check the clocks");
+    }
+
     @Test
     void tellsAMissingLeaderFromAnUnreachableBroker() {
         assertThat(CommandErrors.explain(new TimeoutException("Call(callName=listOffsets(api=METADATA)) timed out")))

@@ -35,7 +35,9 @@ public final class ClusterIssuedCertificate {
 
     private static final String BROKER = "broker.pem";
     private static final String AUTHORITY = "ca.pem";
-    private static final int VALIDITY_DAYS = 3_650;
+    private static final Duration VALIDITY = Duration.ofDays(3_650);
+    /** All certificates start at this time, because the clock of the broker or of a client may be wrong. */
+    private static final Instant VALID_FROM = Instant.parse("2025-01-01T00:00:00Z");
     /** A broker renews its certificate at startup if it expires within this time. */
     private static final Duration REMAINING_MIN = Duration.ofDays(365);
 
@@ -43,24 +45,33 @@ public final class ClusterIssuedCertificate {
 
     /** Creates a certificate authority. Returns its private key and certificate in PEM. */
     public static String authority() throws IOException {
+        return authority(Instant.now());
+    }
+
+    static String authority(Instant now) throws IOException {
         try (Keytool store = new Keytool("")) {
             store.generate(
                     Keytool.AUTHORITY,
                     "CN=Millrace cluster",
-                    VALIDITY_DAYS,
+                    VALID_FROM,
+                    latest(now, VALID_FROM).plus(VALIDITY),
                     List.of("-ext", "bc:c=ca:true,pathlen:0", "-ext", "ku:c=keyCertSign,cRLSign"));
             return store.pem(Keytool.AUTHORITY);
         }
     }
 
     /**
-     * Returns the file with this broker's private key and certificate. Creates it if the present one is missing, damaged or
-     * about to expire, was issued by another authority, or lacks a host. Writes the authority's certificate, which
-     * clients have to trust, to ca.pem beside it.
+     * Returns the file with this broker's private key and certificate. Creates it if the present one is missing, damaged,
+     * not valid yet or about to expire, was issued by another authority, or lacks a host. Writes the authority's
+     * certificate, which clients have to trust, to ca.pem beside it.
      *
      * @param hosts names and addresses at which clients reach the broker
      */
     public static Path of(Path metaDirectory, String authority, Collection<String> hosts) throws IOException {
+        return of(metaDirectory, authority, hosts, Instant.now());
+    }
+
+    static Path of(Path metaDirectory, String authority, Collection<String> hosts, Instant now) throws IOException {
         Path file = metaDirectory.resolve(BROKER);
         Set<String> names =
                 hosts.stream().map(ClusterIssuedCertificate::canonical).collect(Collectors.toCollection(TreeSet::new));
@@ -71,7 +82,9 @@ public final class ClusterIssuedCertificate {
         }
         List<Certificate> issuer = Pem.certificates(authority);
         String present = Files.exists(file) ? Files.readString(file, StandardCharsets.ISO_8859_1) : "";
-        if (!Pem.isIntact(present) || !isValid(Pem.certificates(present), issuer, names)) {
+        if (!Pem.isIntact(present) || !isValid(Pem.certificates(present), issuer, names, now)) {
+            Instant issuerExpiry =
+                    ((X509Certificate) issuer.getFirst()).getNotAfter().toInstant();
             try (Keytool store = new Keytool(authority)) {
                 String extension = names.stream()
                         .map(name -> (isAddress(name) ? "ip:" : "dns:") + name)
@@ -79,7 +92,8 @@ public final class ClusterIssuedCertificate {
                 store.generate(
                         Keytool.BROKER,
                         "CN=Millrace broker",
-                        VALIDITY_DAYS,
+                        VALID_FROM,
+                        latest(now.plus(VALIDITY), issuerExpiry),
                         List.of("-signer", Keytool.AUTHORITY, "-ext", extension, "-ext", "eku=serverAuth"));
                 OwnerOnlyFile.write(file, store.pem(Keytool.BROKER));
             }
@@ -113,7 +127,7 @@ public final class ClusterIssuedCertificate {
         }
     }
 
-    private static boolean isValid(List<Certificate> chain, List<Certificate> issuer, Set<String> names) {
+    private static boolean isValid(List<Certificate> chain, List<Certificate> issuer, Set<String> names, Instant now) {
         try {
             X509Certificate certificate = (X509Certificate) chain.getFirst();
             certificate.verify(issuer.getFirst().getPublicKey());
@@ -121,13 +135,15 @@ public final class ClusterIssuedCertificate {
                     .map(name -> canonical(String.valueOf(name.get(1))))
                     .collect(Collectors.toSet());
             return certified.containsAll(names)
-                    && certificate
-                            .getNotAfter()
-                            .toInstant()
-                            .isAfter(Instant.now().plus(REMAINING_MIN));
+                    && !certificate.getNotBefore().toInstant().isAfter(latest(now, VALID_FROM))
+                    && certificate.getNotAfter().toInstant().isAfter(now.plus(REMAINING_MIN));
         } catch (GeneralSecurityException e) {
             return false;
         }
+    }
+
+    private static Instant latest(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
     }
 
     private static boolean isAddress(String host) {

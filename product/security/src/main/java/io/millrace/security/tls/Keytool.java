@@ -10,9 +10,14 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
@@ -27,8 +32,8 @@ final class Keytool implements AutoCloseable {
     private static final String STORE_TYPE = "PKCS12";
     private static final String PASSWORD_VARIABLE = "MILLRACE_KEYTOOL_PASSWORD";
     private static final int TIMEOUT_S = 60;
-    /** Certificates are valid from this many days ago, for clients whose clocks are slow. */
-    private static final int BACKDATED_DAYS = 1;
+    private static final DateTimeFormatter START_DATE =
+            DateTimeFormatter.ofPattern("yyyy/MM/dd HH:mm:ss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     private final Path directory;
     private final Path file;
@@ -63,16 +68,17 @@ final class Keytool implements AutoCloseable {
     /**
      * Creates a private key and its certificate.
      *
-     * @param days validity of the certificate from now on
+     * @param until the certificate expires within a day after this time
      * @param options further options of keytool -genkeypair
      */
-    void generate(String alias, String name, int days, List<String> options) throws IOException {
+    void generate(String alias, String name, Instant from, Instant until, List<String> options) throws IOException {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "keytool").toString(), "-genkeypair"));
         command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC")); // for a fast start
         command.addAll(List.of("-alias", alias, "-dname", name));
-        command.addAll(List.of("-startdate", "-" + BACKDATED_DAYS + "d"));
-        command.addAll(List.of("-validity", Integer.toString(days + BACKDATED_DAYS)));
+        command.addAll(List.of("-startdate", START_DATE.format(from), "-J-Duser.timezone=UTC"));
+        command.addAll(
+                List.of("-validity", Long.toString(Duration.between(from, until).toDays() + 1)));
         command.addAll(List.of("-keyalg", "EC", "-groupname", "secp256r1", "-storetype", STORE_TYPE));
         command.addAll(List.of("-keystore", file.toString(), "-storepass:env", PASSWORD_VARIABLE));
         command.addAll(options);

@@ -13,6 +13,8 @@ import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
 class ClusterIssuedCertificateTest {
@@ -60,6 +62,39 @@ class ClusterIssuedCertificateTest {
         assertThat(AlternativeName.of("dns").orElseThrow().in(certificate).orElseThrow())
                 .isIn("a-1.example", "1a");
         assertThat(AlternativeName.of("uri").orElseThrow().in(certificate)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"1970-01-01T00:00:00Z", "2090-01-01T00:00:00Z"})
+    void certificatesOfABrokerWithAWrongClockAreValid(Instant wrong, @TempDir Path meta) throws Exception {
+        Path file = ClusterIssuedCertificate.of(
+                meta, ClusterIssuedCertificate.authority(wrong), List.of("localhost"), wrong);
+
+        for (Path each : List.of(file, meta.resolve("ca.pem"))) {
+            ((X509Certificate) Pem.certificates(Files.readString(each)).getFirst())
+                    .checkValidity(Date.from(Instant.parse("2030-01-01T00:00:00Z")));
+        }
+    }
+
+    @Test
+    void replacesACertificateThatIsNotValidYet(@TempDir Path meta) throws Exception {
+        String authority = ClusterIssuedCertificate.authority();
+        Instant start = Instant.now().plus(Duration.ofDays(30));
+        try (Keytool store = new Keytool(authority)) {
+            store.generate(
+                    Keytool.BROKER,
+                    "CN=Millrace broker",
+                    start,
+                    start.plus(Duration.ofDays(3_650)),
+                    List.of("-signer", Keytool.AUTHORITY, "-ext", "san=dns:localhost"));
+            Files.writeString(meta.resolve("broker.pem"), store.pem(Keytool.BROKER));
+        }
+
+        String replaced = Files.readString(ClusterIssuedCertificate.of(meta, authority, List.of("localhost")));
+
+        ((X509Certificate) Pem.certificates(replaced).getFirst()).checkValidity();
+        assertThat(ClusterIssuedCertificate.of(meta, authority, List.of("localhost")))
+                .hasContent(replaced);
     }
 
     @Test

@@ -1,10 +1,10 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.metadata.clock.ClusterClock;
+import io.millrace.metadata.clock.MajorityTime;
 import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.system.Amounts;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -30,6 +30,7 @@ final class ClockExchange {
 
     private volatile boolean started;
     private volatile boolean inFlight;
+    private volatile boolean warnedOfDisagreement;
     private long sentNanos;
     private Optional<String> lastController = Optional.empty();
     private boolean wasWrong;
@@ -69,17 +70,37 @@ final class ClockExchange {
             var _ = controller
                     .apply(ControllerRequestCodec.clock(brokerId, clock.machineMs()))
                     .thenApply(ControllerRequestCodec::clockResponse)
-                    .whenComplete((agreedMs, failure) -> answered(nowNanos, agreedMs, failure));
+                    .thenAccept(time -> time.ifPresent(majority -> answered(nowNanos, majority)))
+                    .whenComplete((_, failure) -> completed(failure));
         }
     }
 
-    private void answered(long askedNanos, @Nullable OptionalLong agreedMs, @Nullable Throwable failure) {
-        if (agreedMs == null) {
+    private void answered(long askedNanos, MajorityTime time) {
+        if (!time.isAgreed()) {
+            clock.disagreed(time.timeMs());
+            warnOfDisagreement(clock.millis() - time.timeMs());
+        } else if (System.nanoTime() - askedNanos <= ROUND_TRIP_NANOS_MAX) {
+            clock.agreed(time.timeMs());
+            warnedOfDisagreement = false;
+            firstAnswer.complete(true);
+        }
+    }
+
+    /** After an agreement the broker knows the time, and the other voter has the wrong clock. */
+    private void warnOfDisagreement(long aheadMs) {
+        if (aheadMs > ClusterClock.TOLERANCE_MS && !clock.hasAgreed() && !warnedOfDisagreement) {
+            warnedOfDisagreement = true;
+            LOG.warn(
+                    "The clock of this machine is {} ahead of that of another voter, and no majority agrees on the time. Retention"
+                            + " and other expiries use the earlier time. Synchronize the clocks with NTP",
+                    Amounts.duration(aheadMs));
+        }
+    }
+
+    private void completed(@Nullable Throwable failure) {
+        if (failure != null) {
             LOG.debug("The controller has not answered the report of this clock", failure);
             firstAnswer.complete(false);
-        } else if (agreedMs.isPresent() && System.nanoTime() - askedNanos <= ROUND_TRIP_NANOS_MAX) {
-            clock.agreed(agreedMs.getAsLong());
-            firstAnswer.complete(true);
         }
         inFlight = false;
     }

@@ -3,7 +3,7 @@ package io.millrace.metadata.clock;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -20,9 +20,10 @@ public final class ClockReports {
      * Takes in the clock of a broker.
      *
      * @param voters broker ids. The clocks of other brokers do not count
-     * @return the median of the clocks of a majority that lie within {@link ClusterClock#TOLERANCE_MS}; empty without one
+     * @return the median of the clocks of a majority that lie within {@link ClusterClock#TOLERANCE_MS}. Without one, the latest time
+     *     that a majority has reached. Empty if no majority has reported
      */
-    public OptionalLong add(int brokerId, long timeMs, Collection<Integer> voters, long nowNanos) {
+    public Optional<MajorityTime> add(int brokerId, long timeMs, Collection<Integer> voters, long nowNanos) {
         reports.put(brokerId, new Report(timeMs, nowNanos));
         reports.keySet().retainAll(voters);
         long[] times = voters.stream()
@@ -34,9 +35,11 @@ public final class ClockReports {
         int majority = voters.size() / 2 + 1;
         for (int first = 0; first + majority <= times.length; first++) {
             if (times[first + majority - 1] - times[first] <= ClusterClock.TOLERANCE_MS) {
-                return OptionalLong.of(times[first + (majority - 1) / 2]);
+                return Optional.of(new MajorityTime(times[first + (majority - 1) / 2], true));
             }
         }
-        return OptionalLong.empty();
+        return times.length < majority
+                ? Optional.empty()
+                : Optional.of(new MajorityTime(times[times.length - majority], false));
     }
 }

@@ -9,7 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The time of day for everything that expires. It is the machine's, unless that differs from the time that the voters last agreed on,
  * continued with the monotonic clock. So a jump of the machine's clock has no effect, also before the next agreement. Where no
- * majority can confirm the time, a {@link JumpGuard} delays expiries. Safe for any thread.
+ * majority can confirm the time, a {@link JumpGuard} delays expiries, and they do not pass the clocks of the other voters. Safe for any
+ * thread.
  */
 public final class ClusterClock implements BrokerClock {
     /** Clocks that differ by no more than this agree. */
@@ -21,13 +22,20 @@ public final class ClusterClock implements BrokerClock {
     /** Null before the first agreement, and so on a stand-alone broker. */
     private volatile @Nullable Agreement last;
 
+    /** The latest time that a majority has reached, as last reported without an agreement. */
+    private volatile @Nullable Agreement reached;
+
     /** Guarded by this, like the fields after it. */
     private JumpGuard guard;
 
     private long jumpWaitMs;
     private boolean hasOtherClocks;
 
-    private record Agreement(long timeMs, long nanos) {}
+    private record Agreement(long timeMs, long nanos) {
+        long continuedMs(long nowNanos) {
+            return timeMs + TimeUnit.NANOSECONDS.toMillis(nowNanos - nanos);
+        }
+    }
 
     public ClusterClock(LongSupplier machineMs, LongSupplier nanoTime) {
         this.machineMs = machineMs;
@@ -52,8 +60,14 @@ public final class ClusterClock implements BrokerClock {
 
     /** Returns the present state of the guard. */
     public synchronized JumpGuard guard() {
-        guard = guard.advanced(millis(), monotonicMs(), hasOtherClocks && last != null ? 0 : jumpWaitMs);
+        guard = guard.advanced(limitedMs(), monotonicMs(), hasOtherClocks && last != null ? 0 : jumpWaitMs);
         return guard;
+    }
+
+    /** An earlier agreement counts for more than clocks that differ, because the slowest of them may be the wrong one. */
+    private long limitedMs() {
+        Agreement limit = last == null ? reached : null;
+        return limit == null ? millis() : Math.min(millis(), limit.continuedMs(nanoTime.getAsLong()));
     }
 
     /** Unlike {@link #steadyMs}, it is the same in all processes of a machine. */
@@ -84,6 +98,16 @@ public final class ClusterClock implements BrokerClock {
         last = new Agreement(timeMs, nanoTime.getAsLong());
     }
 
+    /** Takes in the latest time that a majority has reached, while its clocks differ. Until an agreement, nothing expires after it. */
+    public void disagreed(long reachedMs) {
+        reached = new Agreement(reachedMs, nanoTime.getAsLong());
+    }
+
+    /** Whether the voters have agreed on a time since this broker started. */
+    public boolean hasAgreed() {
+        return last != null;
+    }
+
     /** The time of the machine, whether it is right or not. */
     public long machineMs() {
         return machineMs.getAsLong();
@@ -99,7 +123,7 @@ public final class ClusterClock implements BrokerClock {
         if (agreement == null) {
             return 0;
         }
-        long error = nowMs - agreement.timeMs - TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong() - agreement.nanos);
+        long error = nowMs - agreement.continuedMs(nanoTime.getAsLong());
         return Math.abs(error) <= TOLERANCE_MS ? 0 : error;
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata.codec;
 
+import io.millrace.metadata.clock.MajorityTime;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.ControllerTasks;
@@ -7,7 +8,7 @@ import io.millrace.metadata.controller.QuorumState;
 import io.millrace.metadata.load.LoadReport;
 import java.nio.ByteBuffer;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -29,7 +30,7 @@ import org.apache.kafka.common.protocol.Errors;
  * 4 load report   = report, as in {@link LoadReportFields}; from feature level 7
  *   response      = error int32
  * 5 clock         = brokerId int32, timeMs int64. A controller of release 1.0 or older fails it
- *   response      = isAgreed int8, timeMs int64
+ *   response      = hasMajority int8, timeMs int64, isAgreed int8
  * </pre>
  */
 public final class ControllerRequestCodec {
@@ -93,10 +94,10 @@ public final class ControllerRequestCodec {
         return new MetadataWriter().int8(CLOCK).int32(brokerId).int64(timeMs).toBytes();
     }
 
-    /** The time that a majority of the voters agrees on, if there is one. */
-    public static OptionalLong clockResponse(byte[] bytes) {
+    /** The time of a majority of the voters, if so many have reported. */
+    public static Optional<MajorityTime> clockResponse(byte[] bytes) {
         MetadataReader in = new MetadataReader(ByteBuffer.wrap(bytes));
-        return in.bool() ? OptionalLong.of(in.int64()) : OptionalLong.empty();
+        return in.bool() ? Optional.of(new MajorityTime(in.int64(), in.bool())) : Optional.empty();
     }
 
     public static byte[] quorum() {
@@ -170,10 +171,11 @@ public final class ControllerRequestCodec {
                 .toBytes();
     }
 
-    private static byte[] encode(OptionalLong agreedMs) {
+    private static byte[] encode(Optional<MajorityTime> time) {
         return new MetadataWriter()
-                .bool(agreedMs.isPresent())
-                .int64(agreedMs.orElse(0))
+                .bool(time.isPresent())
+                .int64(time.map(MajorityTime::timeMs).orElse(0L))
+                .bool(time.filter(MajorityTime::isAgreed).isPresent())
                 .toBytes();
     }
 

@@ -10,6 +10,7 @@ import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.clock.ClockReports;
+import io.millrace.metadata.clock.MajorityTime;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.load.LoadReport;
@@ -17,6 +18,7 @@ import io.millrace.metadata.load.LoadReports;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -185,8 +187,8 @@ public final class ControllerTasks {
         }
     }
 
-    /** Takes in the clock of a broker, and returns the time that a majority of the voters agrees on, if there is one. */
-    public OptionalLong reportClock(int brokerId, long timeMs, List<Integer> voters) {
+    /** Takes in the clock of a broker, and returns the time of a majority of the voters, if so many have reported. */
+    public Optional<MajorityTime> reportClock(int brokerId, long timeMs, List<Integer> voters) {
         lock.lock();
         try {
             return clocks.add(brokerId, timeMs, voters, nanoTime.getAsLong());

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,8 +22,20 @@ class AgreedTimeTest {
         return Duration.ofMillis(elapsedMs).toNanos();
     }
 
-    private OptionalLong report(int brokerId, long errorMs) {
+    private Optional<MajorityTime> answer(int brokerId, long errorMs) {
         return reports.add(brokerId, NOON_MS + elapsedMs + errorMs, VOTERS, nanos());
+    }
+
+    /** Returns the agreed time. */
+    private Optional<Long> report(int brokerId, long errorMs) {
+        return answer(brokerId, errorMs).filter(MajorityTime::isAgreed).map(MajorityTime::timeMs);
+    }
+
+    @Test
+    void clocksThatDifferGiveTheLatestTimeThatAMajorityHasReached() {
+        assertThat(answer(1, 7_200_000)).isEmpty();
+        assertThat(answer(2, 0)).hasValue(new MajorityTime(NOON_MS, false));
+        assertThat(answer(3, 3_600_000)).hasValue(new MajorityTime(NOON_MS + 3_600_000, false));
     }
 
     @ParameterizedTest

@@ -111,6 +111,40 @@ class ClockJumpTest {
     }
 
     @Test
+    void expiriesDoNotPassTheClockOfAnotherVoterAfterTheWait() {
+        restart(0, YEAR_MS, true);
+        clock.disagreed(trueMs);
+        assertThat(clock.expiryMs()).isEqualTo(trueMs);
+
+        trueMs += 48 * HOUR_MS;
+
+        assertThat(clock.expiryMs()).isEqualTo(trueMs);
+        assertThat(clock.status()).isEqualTo(new ClockStatus(YEAR_MS, 0));
+    }
+
+    @Test
+    void newDiskWithAFastClockDoesNotPassTheClockOfAnotherVoter() {
+        errorMs = YEAR_MS;
+        clock = newClock();
+
+        clock.disagreed(trueMs);
+
+        assertThat(clock.expiryMs()).isEqualTo(trueMs);
+    }
+
+    @Test
+    void slowClockOfAnotherVoterDelaysExpiriesOnlyUntilAnAgreement() {
+        clock.configure(HOUR_MS, true);
+        clock.disagreed(trueMs - YEAR_MS);
+        assertThat(clock.expiryMs()).isEqualTo(trueMs - YEAR_MS);
+
+        clock.agreed(trueMs);
+        clock.disagreed(trueMs - YEAR_MS);
+
+        assertThat(clock.expiryMs()).isEqualTo(trueMs);
+    }
+
+    @Test
     void onlyAnAgreementAmongSeveralClocksEndsAWait() {
         errorMs = YEAR_MS;
         clock.configure(HOUR_MS, true);

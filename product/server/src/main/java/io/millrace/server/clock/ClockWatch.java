@@ -79,7 +79,9 @@ public final class ClockWatch implements AutoCloseable {
 
     private void report(ClockStatus status) {
         if (status.waitMs() == 0) {
-            LOG.info("Retention and other expiries follow the clock of this machine again");
+            LOG.info(
+                    "Retention and other expiries follow {}",
+                    status.errorMs() == 0 ? "the clock of this machine again" : "the clocks of the other voters");
         } else if (status.errorMs() == 0) {
             LOG.info(
                     "The broker was stopped for {}, or the clock has jumped. Retention and other expiries ignore that time for {}."

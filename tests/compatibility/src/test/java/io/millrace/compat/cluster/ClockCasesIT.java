@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.ClusterMetadata;
+import io.millrace.compat.Host;
 import io.millrace.compat.JavaClients;
 import io.millrace.compat.ShiftedClock;
 import io.millrace.compat.StartedBroker;
@@ -109,6 +110,41 @@ class ClockCasesIT {
             awaitRetention(cluster, admin, id);
 
             assertKept(cluster, admin, ledger, List.of("before", "during", "after"));
+        }
+    }
+
+    @Test
+    void fastClockDeletesNothingWhileTheThirdVoterIsDown() throws Exception {
+        var clock = new ShiftedClock(directory.resolve("offset"));
+        try (StartedCluster cluster =
+                StartedCluster.start("clock-two-voters", List.of(clock.host(), Host.LOCAL, Host.LOCAL), SETTINGS)) {
+            ClusterMetadata.awaitThreeVoters(cluster.clients());
+            cluster.awaitMetadata();
+            StartedBroker wrong = cluster.broker(0);
+            try (Admin admin = cluster.clients().admin()) {
+                TopicPartition ledger = create(cluster, admin, 0, RETENTION);
+                write(cluster, ledger, "before");
+                cluster.broker(2).stop();
+                wrong.stop();
+                clock.set("+7h");
+                long logStart = wrong.logLength();
+                wrong.startAgain();
+                awaitLog(wrong, logStart, "no majority agrees on the time");
+                cluster.broker(1)
+                        .millrace("config", "set", "clock.jump.wait.ms=0")
+                        .assertSucceeded();
+
+                // Retention by size does not depend on the clock, and shows that a pass has ended.
+                for (String topic : List.of("first", "second")) {
+                    done(admin.createTopics(List.of(
+                                    new NewTopic(topic, Map.of(0, List.of(0))).configs(Map.of("retention.bytes", "0"))))
+                            .all());
+                    write(cluster, new TopicPartition(topic, 0), "canary");
+                    awaitLog(wrong, logStart, topic + "-0 before offset 1");
+                }
+
+                assertThat(wrong.logAfter(logStart)).doesNotContain(ledger + " before offset");
+            }
         }
     }
 

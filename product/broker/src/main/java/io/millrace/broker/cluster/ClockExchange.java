@@ -67,8 +67,9 @@ final class ClockExchange {
             lastController = activeController;
             sentNanos = nowNanos;
             inFlight = true;
+            long machineMs = clock.machineMs();
             var _ = controller
-                    .apply(ControllerRequestCodec.clock(brokerId, clock.machineMs()))
+                    .apply(ControllerRequestCodec.clock(brokerId, machineMs, clock.isConfirmed(machineMs)))
                     .thenApply(ControllerRequestCodec::clockResponse)
                     .thenAccept(time -> time.ifPresent(majority -> answered(nowNanos, majority)))
                     .whenComplete((_, failure) -> completed(failure));

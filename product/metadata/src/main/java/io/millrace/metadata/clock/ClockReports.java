@@ -2,8 +2,10 @@ package io.millrace.metadata.clock;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -14,32 +16,46 @@ public final class ClockReports {
 
     private final Map<Integer, Report> reports = new HashMap<>();
 
-    private record Report(long timeMs, long receivedNanos) {}
+    private record Report(long timeMs, boolean isConfirmed, long receivedNanos) {
+        long continuedMs(long nowNanos) {
+            return timeMs + TimeUnit.NANOSECONDS.toMillis(nowNanos - receivedNanos);
+        }
+    }
 
     /**
      * Takes in the clock of a broker.
      *
+     * @param isConfirmed see {@link ClusterClock#isConfirmed}
      * @param voters broker ids. The clocks of other brokers do not count
-     * @return the median of the clocks of a majority that lie within {@link ClusterClock#TOLERANCE_MS}. Without one, the latest time
-     *     that a majority has reached. Empty if no majority has reported
+     * @return the median of the clocks of a majority that lie within {@link ClusterClock#TOLERANCE_MS}. Without one, the earliest
+     *     confirmed clock, or else the latest time that a majority has reached. Empty if no majority has reported
      */
-    public Optional<MajorityTime> add(int brokerId, long timeMs, Collection<Integer> voters, long nowNanos) {
-        reports.put(brokerId, new Report(timeMs, nowNanos));
+    public Optional<MajorityTime> add(
+            int brokerId, long timeMs, boolean isConfirmed, Collection<Integer> voters, long nowNanos) {
+        reports.put(brokerId, new Report(timeMs, isConfirmed, nowNanos));
         reports.keySet().retainAll(voters);
-        long[] times = voters.stream()
+        List<Report> valid = voters.stream()
                 .flatMap(voter -> Stream.ofNullable(reports.get(voter)))
                 .filter(report -> nowNanos - report.receivedNanos <= VALID_NANOS)
-                .mapToLong(report -> report.timeMs + TimeUnit.NANOSECONDS.toMillis(nowNanos - report.receivedNanos))
+                .toList();
+        int majority = voters.size() / 2 + 1;
+        if (valid.size() < majority) {
+            return Optional.empty();
+        }
+        long[] times = valid.stream()
+                .mapToLong(report -> report.continuedMs(nowNanos))
                 .sorted()
                 .toArray();
-        int majority = voters.size() / 2 + 1;
         for (int first = 0; first + majority <= times.length; first++) {
             if (times[first + majority - 1] - times[first] <= ClusterClock.TOLERANCE_MS) {
                 return Optional.of(new MajorityTime(times[first + (majority - 1) / 2], true));
             }
         }
-        return times.length < majority
-                ? Optional.empty()
-                : Optional.of(new MajorityTime(times[times.length - majority], false));
+        OptionalLong confirmedMs = valid.stream()
+                .filter(Report::isConfirmed)
+                .mapToLong(report -> report.continuedMs(nowNanos))
+                .min();
+        return Optional.of(
+                new MajorityTime(confirmedMs.orElse(times[times.length - majority]), confirmedMs.isPresent()));
     }
 }

@@ -103,6 +103,11 @@ public final class ClusterClock implements BrokerClock {
         reached = new Agreement(reachedMs, nanoTime.getAsLong());
     }
 
+    /** Whether this reading of the machine's clock continues a time on which several clocks have agreed. */
+    public synchronized boolean isConfirmed(long nowMs) {
+        return hasOtherClocks && last != null && errorOf(nowMs) == 0;
+    }
+
     /** Whether the voters have agreed on a time since this broker started. */
     public boolean hasAgreed() {
         return last != null;

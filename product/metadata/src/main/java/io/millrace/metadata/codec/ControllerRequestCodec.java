@@ -29,7 +29,7 @@ import org.apache.kafka.common.protocol.Errors;
  *                   members [brokerId int32, directory uuid, votes int8, end int64, silentMs int64]
  * 4 load report   = report, as in {@link LoadReportFields}; from feature level 7
  *   response      = error int32
- * 5 clock         = brokerId int32, timeMs int64. A controller of release 1.0 or older fails it
+ * 5 clock         = brokerId int32, timeMs int64, isConfirmed int8. A controller of release 1.0 or older fails it
  *   response      = hasMajority int8, timeMs int64, isAgreed int8
  * </pre>
  */
@@ -90,8 +90,13 @@ public final class ControllerRequestCodec {
         return mayRegisterResponse(bytes);
     }
 
-    public static byte[] clock(int brokerId, long timeMs) {
-        return new MetadataWriter().int8(CLOCK).int32(brokerId).int64(timeMs).toBytes();
+    public static byte[] clock(int brokerId, long timeMs, boolean isConfirmed) {
+        return new MetadataWriter()
+                .int8(CLOCK)
+                .int32(brokerId)
+                .int64(timeMs)
+                .bool(isConfirmed)
+                .toBytes();
     }
 
     /** The time of a majority of the voters, if so many have reported. */
@@ -139,7 +144,10 @@ public final class ControllerRequestCodec {
             case CLOCK -> {
                 int brokerId = in.int32();
                 long timeMs = in.int64();
-                yield call(quorum).thenApply(state -> encode(controller.reportClock(brokerId, timeMs, state.voters())));
+                boolean isConfirmed = in.bool();
+                yield call(quorum)
+                        .thenApply(
+                                state -> encode(controller.reportClock(brokerId, timeMs, isConfirmed, state.voters())));
             }
             case LOAD_REPORT -> CompletableFuture.completedFuture(encode(controller.report(LoadReportFields.read(in))));
             default ->

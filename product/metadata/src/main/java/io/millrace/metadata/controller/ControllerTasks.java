@@ -188,10 +188,10 @@ public final class ControllerTasks {
     }
 
     /** Takes in the clock of a broker, and returns the time of a majority of the voters, if so many have reported. */
-    public Optional<MajorityTime> reportClock(int brokerId, long timeMs, List<Integer> voters) {
+    public Optional<MajorityTime> reportClock(int brokerId, long timeMs, boolean isConfirmed, List<Integer> voters) {
         lock.lock();
         try {
-            return clocks.add(brokerId, timeMs, voters, nanoTime.getAsLong());
+            return clocks.add(brokerId, timeMs, isConfirmed, voters, nanoTime.getAsLong());
         } finally {
             lock.unlock();
         }

@@ -23,7 +23,7 @@ class AgreedTimeTest {
     }
 
     private Optional<MajorityTime> answer(int brokerId, long errorMs) {
-        return reports.add(brokerId, NOON_MS + elapsedMs + errorMs, VOTERS, nanos());
+        return reports.add(brokerId, NOON_MS + elapsedMs + errorMs, false, VOTERS, nanos());
     }
 
     /** Returns the agreed time. */
@@ -47,6 +47,27 @@ class AgreedTimeTest {
 
         assertThat(report(3, 0)).hasValue(NOON_MS + 1_000);
         assertThat(report(1, error.toMillis())).hasValue(NOON_MS + 1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PT7H", "-PT7H"})
+    void voterThatHasKeptTheAgreedTimeOutvotesAnother(Duration error) {
+        assertThat(reports.add(1, NOON_MS, true, VOTERS, nanos())).isEmpty();
+
+        assertThat(report(2, error.toMillis())).hasValue(NOON_MS);
+    }
+
+    @Test
+    void clockIsConfirmedWhileItContinuesAnAgreementOfSeveral() {
+        clock.configure(0, true);
+        assertThat(clock.isConfirmed(NOON_MS)).as("before an agreement").isFalse();
+        clock.agreed(NOON_MS);
+        assertThat(clock.isConfirmed(NOON_MS)).isTrue();
+        assertThat(clock.isConfirmed(NOON_MS + 3_600_000)).as("after a jump").isFalse();
+
+        clock.configure(0, false);
+
+        assertThat(clock.isConfirmed(NOON_MS)).as("too few brokers").isFalse();
     }
 
     @Test

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -114,7 +115,7 @@ class ClockCasesIT {
     }
 
     @Test
-    void fastClockDeletesNothingWhileTheThirdVoterIsDown() throws Exception {
+    void wrongClockDeletesNothingWhileTheThirdVoterIsDown() throws Exception {
         var clock = new ShiftedClock(directory.resolve("offset"));
         try (StartedCluster cluster =
                 StartedCluster.start("clock-two-voters", List.of(clock.host(), Host.LOCAL, Host.LOCAL), SETTINGS)) {
@@ -126,9 +127,21 @@ class ClockCasesIT {
                 write(cluster, ledger, "before");
                 cluster.broker(2).stop();
                 wrong.stop();
-                clock.set("+7h");
+                clock.set("-7h");
                 long logStart = wrong.logLength();
                 wrong.startAgain();
+                awaitLog(wrong, logStart, "behind the time that most voters agree on");
+
+                // After a restart of both, neither has the agreed time.
+                cluster.broker(1).stop();
+                wrong.stop();
+                clock.set("+7h");
+                logStart = wrong.logLength();
+                var other = CompletableFuture.runAsync(
+                        cluster.broker(1)::startAgain,
+                        task -> Thread.ofPlatform().start(task));
+                wrong.startAgain();
+                other.join();
                 awaitLog(wrong, logStart, "no majority agrees on the time");
                 cluster.broker(1)
                         .millrace("config", "set", "clock.jump.wait.ms=0")

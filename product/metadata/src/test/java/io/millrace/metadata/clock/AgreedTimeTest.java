@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.OptionalLong;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,8 +22,20 @@ class AgreedTimeTest {
         return Duration.ofMillis(elapsedMs).toNanos();
     }
 
-    private OptionalLong report(int brokerId, long errorMs) {
-        return reports.add(brokerId, NOON_MS + elapsedMs + errorMs, VOTERS, nanos());
+    private Optional<MajorityTime> answer(int brokerId, long errorMs) {
+        return reports.add(brokerId, NOON_MS + elapsedMs + errorMs, false, VOTERS, nanos());
+    }
+
+    /** Returns the agreed time. */
+    private Optional<Long> report(int brokerId, long errorMs) {
+        return answer(brokerId, errorMs).filter(MajorityTime::isAgreed).map(MajorityTime::timeMs);
+    }
+
+    @Test
+    void clocksThatDifferGiveTheLatestTimeThatAMajorityHasReached() {
+        assertThat(answer(1, 7_200_000)).isEmpty();
+        assertThat(answer(2, 0)).hasValue(new MajorityTime(NOON_MS, false));
+        assertThat(answer(3, 3_600_000)).hasValue(new MajorityTime(NOON_MS + 3_600_000, false));
     }
 
     @ParameterizedTest
@@ -35,6 +47,27 @@ class AgreedTimeTest {
 
         assertThat(report(3, 0)).hasValue(NOON_MS + 1_000);
         assertThat(report(1, error.toMillis())).hasValue(NOON_MS + 1_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"PT7H", "-PT7H"})
+    void voterThatHasKeptTheAgreedTimeOutvotesAnother(Duration error) {
+        assertThat(reports.add(1, NOON_MS, true, VOTERS, nanos())).isEmpty();
+
+        assertThat(report(2, error.toMillis())).hasValue(NOON_MS);
+    }
+
+    @Test
+    void clockIsConfirmedWhileItContinuesAnAgreementOfSeveral() {
+        clock.configure(0, true);
+        assertThat(clock.isConfirmed(NOON_MS)).as("before an agreement").isFalse();
+        clock.agreed(NOON_MS);
+        assertThat(clock.isConfirmed(NOON_MS)).isTrue();
+        assertThat(clock.isConfirmed(NOON_MS + 3_600_000)).as("after a jump").isFalse();
+
+        clock.configure(0, false);
+
+        assertThat(clock.isConfirmed(NOON_MS)).as("too few brokers").isFalse();
     }
 
     @Test

@@ -2,10 +2,10 @@ package io.millrace.network;
 
 import io.millrace.network.ConnectionState.Client;
 import io.millrace.network.ConnectionState.Serving;
+import io.millrace.network.detour.ClientDetours;
 import io.millrace.network.frame.FrameReader;
 import io.millrace.network.frame.GroupedWrites;
 import io.millrace.network.frame.ResponseMemory;
-import io.millrace.network.detour.ClientDetours;
 import io.millrace.protocol.ApiRequest;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;

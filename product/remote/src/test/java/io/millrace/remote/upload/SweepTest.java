@@ -1,6 +1,5 @@
 package io.millrace.remote.upload;
 
-import io.millrace.remote.store.FaultyObjectStore.Fault;
 import static io.millrace.remote.upload.TestCluster.BATCH_BYTES;
 import static io.millrace.remote.upload.TestCluster.DELETE_DELAY_MS;
 import static io.millrace.remote.upload.TestCluster.TOPIC_ID;
@@ -16,6 +15,7 @@ import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.remote.restore.PointKeys;
+import io.millrace.remote.store.FaultyObjectStore.Fault;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

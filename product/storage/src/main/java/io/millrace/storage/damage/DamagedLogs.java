@@ -1,9 +1,9 @@
 package io.millrace.storage.damage;
 
-import java.util.HashMap;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.directory.OpenLogs;
 import io.millrace.storage.partition.RelocatableLog;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,5 @@
 package io.millrace.storage.damage;
 
-import io.millrace.protocol.KeptTopicName;
 import static io.millrace.storage.damage.DamagedStore.BATCH_BYTES;
 import static io.millrace.storage.damage.DamagedStore.CONFIG;
 import static io.millrace.storage.damage.DamagedStore.offsets;
@@ -8,6 +7,7 @@ import static io.millrace.storage.damage.DamagedStore.read;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.KeptTopicName;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.AppendOutcome;

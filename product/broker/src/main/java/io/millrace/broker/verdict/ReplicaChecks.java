@@ -39,8 +39,12 @@ record ReplicaChecks(Diagnosis diagnosis, ClusterFacts facts, IntPredicate selec
             return brokers(all);
         });
         all.stream().filter(Node::isFenced).map(Node::id).forEach(down::add);
+        int errors = diagnosis.count(Level.ERROR);
         diagnosis.check("quorum", () -> quorum(down));
-        diagnosis.check("replicas", this::replicas);
+        boolean isCurrent = diagnosis.count(Level.ERROR) == errors;
+        Set<Integer> running =
+                all.stream().map(Node::id).filter(id -> !down.contains(id)).collect(Collectors.toSet());
+        diagnosis.check("replicas", () -> replicas(running, isCurrent));
         diagnosis.check("topics", () -> topics(all.size()));
     }
 
@@ -78,12 +82,20 @@ record ReplicaChecks(Diagnosis diagnosis, ClusterFacts facts, IntPredicate selec
         return partition.inSync().size() < partition.replicas().size() ? facts.adding(partition.id()) : List.of();
     }
 
-    private String replicas() {
+    /** @param isCurrent false without a quorum, when the metadata still names stopped brokers as leaders */
+    private String replicas(Set<Integer> running, boolean isCurrent) {
         diagnosis.addForAny(
                 Level.ERROR,
                 "Partitions without a leader",
-                partitions(partition -> !partition.hasLeader()),
+                partitions(partition -> !partition.hasLeader() && !running.containsAll(partition.replicas())),
                 "Nobody can read or write them. Start the brokers that are down, or replace their disks.");
+        diagnosis.addForAny(
+                Level.ERROR,
+                "Partitions without a leader",
+                partitions(partition -> !partition.hasLeader() && running.containsAll(partition.replicas())),
+                "Their brokers run, but none has a complete replica online. If a disk has failed or is not mounted, repair it and"
+                        + " restart its broker. If it is lost, accept the loss of its records with 'millrace config set"
+                        + " unclean.leader.election.enable=true --topic TOPIC', and reset the key when they have a leader.");
         registry();
         diagnosis.addForAny(
                 Level.WARNING,
@@ -97,7 +109,9 @@ record ReplicaChecks(Diagnosis diagnosis, ClusterFacts facts, IntPredicate selec
                 "Partitions whose new replicas are being copied",
                 partitions(partition -> !adding(partition).isEmpty()),
                 "");
-        return "All partitions (" + partitions.size() + ") have a leader, and their replicas are in sync.";
+        return isCurrent
+                ? "All partitions (" + partitions.size() + ") have a leader, and their replicas are in sync."
+                : "";
     }
 
     private void registry() {

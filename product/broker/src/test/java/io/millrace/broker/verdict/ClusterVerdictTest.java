@@ -41,14 +41,18 @@ class ClusterVerdictTest {
         return new PartitionFacts(new TopicPartition(topic, 0), isInternal, !inSync.isEmpty(), BROKERS, inSync);
     }
 
-    private List<String> findings(Level... levels) {
+    private List<Finding> diagnose() {
         reports.put(
                 Subject.BROKERS,
                 new ActivityReport<>(
                         List.of(new BrokerRow(1, 0, "", "", -1, 0, 0, 0, "", "", "", 0, 0)), List.of(), false));
         List<Finding> all = new ArrayList<>();
         ClusterVerdict.run(new Diagnosis(all::add), new Facts(), null);
-        return all.stream()
+        return all;
+    }
+
+    private List<String> findings(Level... levels) {
+        return diagnose().stream()
                 .filter(each -> List.of(levels).contains(each.level()))
                 .map(each -> each.check() + ": " + each.text())
                 .toList();
@@ -59,6 +63,23 @@ class ClusterVerdictTest {
         assertThat(findings(Level.ERROR, Level.WARNING, Level.SKIPPED)).isEmpty();
         unreachable = Set.of(2, 3);
         assertThat(findings(Level.ERROR)).singleElement().asString().startsWith("quorum");
+    }
+
+    @Test
+    void claimsNothingAboutReplicasWithoutAQuorum() {
+        assertThat(findings(Level.OK)).anyMatch(text -> text.startsWith("replicas"));
+        unreachable = Set.of(2, 3);
+        assertThat(findings(Level.OK)).noneMatch(text -> text.startsWith("replicas"));
+    }
+
+    @Test
+    void advisesAnUncleanElectionOnlyIfAllBrokersOfThePartitionRun() {
+        partition = partition("t", false, List.of());
+        assertThat(diagnose()).anyMatch(each -> each.action().contains("unclean.leader.election.enable=true"));
+        unreachable = Set.of(3);
+        assertThat(diagnose())
+                .anyMatch(each -> each.text().equals("Partitions without a leader: t-0."))
+                .noneMatch(each -> each.action().contains("unclean.leader.election.enable=true"));
     }
 
     @Test

@@ -3,7 +3,10 @@ package io.millrace.cli.cluster;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import java.util.List;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.TopicPartition;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -27,7 +30,7 @@ final class ClusterRemoveCommand extends AdminCommand {
             names = "--force",
             description =
                     "Remove it although it has replicas. They stay assigned to its id, for the broker that replaces it. Partitions whose"
-                            + " last complete replica it had stay without a leader.")
+                            + " last complete replica it had stay without a leader, until you allow an unclean election.")
     boolean force;
 
     @Override
@@ -39,7 +42,21 @@ final class ClusterRemoveCommand extends AdminCommand {
             requireRemovable(cluster, id);
         }
         await(admin.unregisterBroker(id).all());
-        printResult("Removed broker " + id + " from the cluster.", "broker", id, "removed", true);
+        printResult(result(cluster, id), "broker", id, "removed", true);
+    }
+
+    /** Names the partitions that need a further step. */
+    static String result(ClusterDescription cluster, int id) {
+        String removed = "Removed broker " + id + " from the cluster.";
+        Set<TopicPartition> replicas = Set.copyOf(find(cluster, id).replicas());
+        List<TopicPartition> offline =
+                cluster.offline().stream().filter(replicas::contains).toList();
+        return offline.isEmpty()
+                ? removed
+                : removed + "\nWithout a leader: " + PartitionNames.summary(offline)
+                        + ". Start their other brokers, and the new one with --set node.id=" + id
+                        + ". If they still have no leader, accept the loss of records with 'millrace config set"
+                        + " unclean.leader.election.enable=true --topic TOPIC', and reset the key when they have one.";
     }
 
     /** @throws CliException with the step that has to come first */

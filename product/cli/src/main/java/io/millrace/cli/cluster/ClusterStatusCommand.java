@@ -56,7 +56,10 @@ final class ClusterStatusCommand extends AdminCommand {
         ClusterDescription cluster = ClusterDescription.of(admin);
         List<Node> nodes = cluster.brokers().stream().map(Broker::node).toList();
         FeatureLevels levels = FeatureLevels.of(admin, nodes);
-        Set<Integer> cordoned = cordoned(admin, nodes);
+        List<Integer> silent = silent(cluster, levels);
+        Set<Integer> cordoned = cordoned(
+                admin,
+                nodes.stream().filter(node -> !silent.contains(node.id())).toList());
         List<OutageRow> repairs = repairs(admin);
         Map<Integer, ProgramVersion> versions = versions(admin, nodes, levels);
         if (json) {
@@ -64,8 +67,17 @@ final class ClusterStatusCommand extends AdminCommand {
         } else {
             print(text(cluster, levels, versions, cordoned)
                     + repairs.stream().map(row -> row.finding() + ".\n").collect(Collectors.joining())
-                    + access(admin));
+                    + (silent.isEmpty() ? access(admin) : ""));
         }
+    }
+
+    /** Brokers that are not fenced, but do not respond. Without a quorum, nobody fences a broker that has stopped. */
+    private static List<Integer> silent(ClusterDescription cluster, FeatureLevels levels) {
+        return cluster.brokers().stream()
+                .map(Broker::node)
+                .filter(node -> !node.isFenced() && !levels.supported().containsKey(node.id()))
+                .map(Node::id)
+                .toList();
     }
 
     /** Brokers in maintenance, and repairs. Apache Kafka and older brokers have neither. */
@@ -137,7 +149,7 @@ final class ClusterStatusCommand extends AdminCommand {
                     program == null ? null : program.text());
         }
         return "Cluster " + cluster.clusterId() + ", feature level " + levels.cluster() + "\n\n" + table.text() + '\n'
-                + partitionHealth(cluster)
+                + partitionHealth(cluster, silent(cluster, levels))
                 + (levels.canUpgrade()
                         ? "All brokers support feature level " + levels.highestCommon()
                                 + ". Enable it with: millrace cluster upgrade --execute\n"
@@ -161,13 +173,18 @@ final class ClusterStatusCommand extends AdminCommand {
                 : null;
     }
 
-    private static String partitionHealth(ClusterDescription cluster) {
-        if (cluster.offline().isEmpty() && cluster.underReplicated().isEmpty()) {
+    private static String partitionHealth(ClusterDescription cluster, List<Integer> silent) {
+        if (silent.isEmpty() && cluster.offline().isEmpty() && cluster.underReplicated().isEmpty()) {
             return "All partitions have a leader, and all replicas are in sync ("
                     + PartitionNames.count(cluster.partitions()) + ").\n";
         }
         return problem("Without a leader", cluster.offline())
-                + problem("With replicas that are not in sync", cluster.underReplicated());
+                + problem("With replicas that are not in sync", cluster.underReplicated())
+                + (silent.isEmpty()
+                        ? ""
+                        : "Brokers that do not respond: "
+                                + silent.stream().map(String::valueOf).collect(Collectors.joining(", "))
+                                + ". The state of brokers and partitions may be out of date. Run 'millrace doctor'.\n");
     }
 
     private static String problem(String problem, List<TopicPartition> partitions) {

@@ -66,10 +66,27 @@ class ClusterCommandsTest {
 
     @Test
     void statusSuggestsUpgradeIfAllBrokersSupportHigherLevel() {
-        FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3));
+        FeatureLevels levels = new FeatureLevels(2, Map.of(0, 3, 1, 3));
 
         assertThat(ClusterStatusCommand.text(cluster(List.of()), levels, Map.of(), Set.of()))
                 .contains("All partitions have a leader", "feature level 3", "millrace cluster upgrade --execute");
+    }
+
+    @Test
+    void statusClaimsNoHealthWhileAnUnfencedBrokerDoesNotRespond() {
+        FeatureLevels levels = new FeatureLevels(2, Map.of(0, 2));
+
+        assertThat(ClusterStatusCommand.text(cluster(List.of()), levels, Map.of(), Set.of()))
+                .contains("Brokers that do not respond: 1.")
+                .doesNotContain("All partitions have a leader");
+    }
+
+    @Test
+    void removalNamesThePartitionsThatStayWithoutALeader() {
+        assertThat(ClusterRemoveCommand.result(cluster(List.of(PARTITION)), 0))
+                .contains("orders-1", "node.id=0", "unclean.leader.election.enable=true");
+        assertThat(ClusterRemoveCommand.result(cluster(List.of(PARTITION)), 2))
+                .isEqualTo("Removed broker 2 from the cluster.");
     }
 
     @Test

@@ -174,7 +174,9 @@ final class ClusterStatusCommand extends AdminCommand {
     }
 
     private static String partitionHealth(ClusterDescription cluster, List<Integer> silent) {
-        if (silent.isEmpty() && cluster.offline().isEmpty() && cluster.underReplicated().isEmpty()) {
+        if (silent.isEmpty()
+                && cluster.offline().isEmpty()
+                && cluster.underReplicated().isEmpty()) {
             return "All partitions have a leader, and all replicas are in sync ("
                     + PartitionNames.count(cluster.partitions()) + ").\n";
         }

@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The time of day for everything that expires. It is the machine's, unless that differs from the time that the voters last agreed on,
  * continued with the monotonic clock. So a jump of the machine's clock has no effect, also before the next agreement. Where no
- * majority can confirm the time, a {@link JumpGuard} delays expiries, and they do not pass the clocks of the other voters. Safe for any
- * thread.
+ * majority can confirm the time, a {@link JumpGuard} delays expiries, and they do not pass the clocks of the other voters. After a jump
+ * back, stamps keep the earlier time for the same wait, because what gets an old stamp expires early. Safe for any thread.
  */
 public final class ClusterClock implements BrokerClock {
     /** Clocks that differ by no more than this agree. */
@@ -25,10 +25,14 @@ public final class ClusterClock implements BrokerClock {
     /** The latest time that a majority has reached, as last reported without an agreement. */
     private volatile @Nullable Agreement reached;
 
-    /** Guarded by this, like the fields after it. */
+    /** The time for stamps if the machine's clock jumps back. It is renewed until then, so its age is the time waited. */
+    private volatile Agreement floor;
+
+    private volatile long jumpWaitMs;
+
+    /** Guarded by this, like the field after it. */
     private JumpGuard guard;
 
-    private long jumpWaitMs;
     private boolean hasOtherClocks;
 
     private record Agreement(long timeMs, long nanos) {
@@ -41,6 +45,7 @@ public final class ClusterClock implements BrokerClock {
         this.machineMs = machineMs;
         this.nanoTime = nanoTime;
         this.guard = JumpGuard.at(machineMs.getAsLong(), TimeUnit.NANOSECONDS.toMillis(nanoTime.getAsLong()));
+        this.floor = new Agreement(guard.trustedMs(), nanoTime.getAsLong());
     }
 
     /**
@@ -55,19 +60,42 @@ public final class ClusterClock implements BrokerClock {
 
     /** Continues with the {@link #guard} of the last run. */
     public synchronized void resume(JumpGuard saved, boolean isSameBoot) {
-        guard = saved.restarted(millis(), monotonicMs(), isSameBoot);
+        guard = saved.restarted(correctedMs(), monotonicMs(), isSameBoot);
+        floor = new Agreement(guard.trustedMs(), nanoTime.getAsLong());
     }
 
     /** Returns the present state of the guard. */
     public synchronized JumpGuard guard() {
         guard = guard.advanced(limitedMs(), monotonicMs(), hasOtherClocks && last != null ? 0 : jumpWaitMs);
+        long nanos = nanoTime.getAsLong();
+        if (heldBy(guard.trustedMs()) == 0) {
+            floor = new Agreement(guard.trustedMs(), nanos);
+        } else if (heldBy(correctedMs()) == 0) {
+            // The clock is back, and expiries still wait for it.
+            floor = new Agreement(floor.continuedMs(nanos), nanos);
+        }
         return guard;
+    }
+
+    /** How far stamps are ahead of the machine's clock after it has jumped back; 0 without such a wait. */
+    public long heldMs() {
+        return heldBy(correctedMs());
+    }
+
+    private long heldBy(long timeMs) {
+        if (last != null) {
+            return 0;
+        }
+        Agreement held = floor;
+        long continuedMs = held.continuedMs(nanoTime.getAsLong());
+        boolean isWaiting = continuedMs - held.timeMs() < jumpWaitMs && jumpWaitMs > 0;
+        return isWaiting && continuedMs - timeMs >= JumpGuard.JUMP_MS_MIN ? continuedMs - timeMs : 0;
     }
 
     /** An earlier agreement counts for more than clocks that differ, because the slowest of them may be the wrong one. */
     private long limitedMs() {
         Agreement limit = last == null ? reached : null;
-        return limit == null ? millis() : Math.min(millis(), limit.continuedMs(nanoTime.getAsLong()));
+        return limit == null ? correctedMs() : Math.min(correctedMs(), limit.continuedMs(nanoTime.getAsLong()));
     }
 
     /** Unlike {@link #steadyMs}, it is the same in all processes of a machine. */
@@ -77,7 +105,7 @@ public final class ClusterClock implements BrokerClock {
 
     public synchronized ClockStatus status() {
         JumpGuard now = guard();
-        long unexplainedMs = millis() - now.trustedMs() - now.stoppedMs();
+        long unexplainedMs = correctedMs() - now.trustedMs() - now.stoppedMs();
         return new ClockStatus(
                 errorMs() + (unexplainedMs < JumpGuard.JUMP_MS_MIN ? 0 : unexplainedMs),
                 now.awaitedMs() == 0 ? 0 : jumpWaitMs - now.waitedMs());
@@ -134,6 +162,12 @@ public final class ClusterClock implements BrokerClock {
 
     @Override
     public long millis() {
+        long nowMs = correctedMs();
+        return nowMs + heldBy(nowMs);
+    }
+
+    /** The machine's time, or the agreed one if they differ. */
+    private long correctedMs() {
         long nowMs = machineMs();
         return nowMs - errorOf(nowMs);
     }

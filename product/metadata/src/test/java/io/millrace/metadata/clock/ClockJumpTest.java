@@ -63,6 +63,49 @@ class ClockJumpTest {
         assertThat(clock.status()).isEqualTo(ClockStatus.RIGHT);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void stampsFollowAJumpBackAfterTheWaitAndExpiriesAtOnce(boolean reboots) {
+        if (reboots) {
+            restart(0, -YEAR_MS, true);
+        }
+        errorMs = -YEAR_MS;
+        assertThat(clock.millis()).as("before the guard has seen the jump").isEqualTo(trueMs);
+        assertThat(clock.expiryMs()).isEqualTo(trueMs - YEAR_MS);
+        trueMs += HOUR_MS - 1;
+        assertThat(clock.expiryMs()).isEqualTo(trueMs - YEAR_MS);
+        assertThat(clock.millis()).isEqualTo(trueMs);
+        assertThat(clock.heldMs()).isEqualTo(YEAR_MS);
+
+        trueMs++;
+
+        assertThat(clock.millis()).isEqualTo(trueMs - YEAR_MS);
+    }
+
+    @Test
+    void secondJumpBackGetsAWaitOfItsOwn() {
+        errorMs = -YEAR_MS;
+        assertThat(clock.expiryMs()).isEqualTo(trueMs - YEAR_MS);
+        trueMs += HOUR_MS - 1;
+        errorMs = 0;
+        assertThat(clock.expiryMs()).isEqualTo(trueMs - YEAR_MS);
+
+        errorMs = -YEAR_MS;
+        trueMs += HOUR_MS - 1;
+
+        assertThat(clock.millis()).isEqualTo(trueMs);
+    }
+
+    @Test
+    void stampsFollowTheCorrectionOfAJumpForwardAtOnce() {
+        errorMs = YEAR_MS;
+        assertThat(clock.expiryMs()).isEqualTo(trueMs);
+
+        errorMs = 0;
+
+        assertThat(clock.millis()).isEqualTo(trueMs);
+    }
+
     @Test
     void jumpDuringAWaitGetsAWaitOfItsOwn() {
         errorMs = 7 * HOUR_MS;

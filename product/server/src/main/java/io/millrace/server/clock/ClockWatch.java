@@ -32,6 +32,7 @@ public final class ClockWatch implements AutoCloseable {
             1, Thread.ofPlatform().name("clock").daemon().factory());
     private long savedMs;
     private long awaitedMs;
+    private boolean isHeld;
 
     private ClockWatch(ClusterClock clock, ClockWitness witness) {
         this.clock = clock;
@@ -66,6 +67,7 @@ public final class ClockWatch implements AutoCloseable {
 
     private void check() {
         JumpGuard guard = clock.guard();
+        reportJumpBack(clock.heldMs());
         boolean hasChanged = guard.awaitedMs() != awaitedMs;
         if (hasChanged) {
             awaitedMs = guard.awaitedMs();
@@ -75,6 +77,19 @@ public final class ClockWatch implements AutoCloseable {
             savedMs = clock.steadyMs();
             witness.save(guard);
         }
+    }
+
+    private void reportJumpBack(long heldMs) {
+        if (heldMs > 0 && !isHeld) {
+            LOG.warn(
+                    "The clock of this machine has jumped back by {}. Log append times and commits keep the earlier time for {},"
+                            + " so that they do not expire early. If the time of day is wrong, correct it before then. If it is"
+                            + " right, 'millrace config set {}=0' ends the wait",
+                    Amounts.duration(heldMs),
+                    BrokerConfigs.CLOCK_JUMP_WAIT_MS,
+                    BrokerConfigs.CLOCK_JUMP_WAIT_MS);
+        }
+        isHeld = heldMs > 0;
     }
 
     private void report(ClockStatus status) {

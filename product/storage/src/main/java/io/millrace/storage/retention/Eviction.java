@@ -60,7 +60,9 @@ final class Eviction {
             changes.add(log.advanceStart(remote.startOffset()));
         }
         long start = state.localStartOffset();
-        long newStart = RetentionRules.newStart(ages, config, start, Math.min(activeBase, limit(state, remote)), nowMs);
+        // After a repair, the producers are loaded again from the batches that were damaged.
+        long end = Math.min(Math.min(activeBase, limit(state, remote)), state.incompleteProducersFrom());
+        long newStart = RetentionRules.newStart(ages, config, start, end, nowMs);
         if (newStart > start) {
             long confirmed = Math.min(newStart, guard.confirmedEnd(state.partition(), start, newStart));
             newStart = RetentionRules.newStart(ages, config, start, confirmed, nowMs);

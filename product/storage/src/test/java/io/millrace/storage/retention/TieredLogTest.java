@@ -1,5 +1,8 @@
 package io.millrace.storage.retention;
 
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.partition.RelocatableLog;
+import io.millrace.storage.recovery.IncompleteProducers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -130,6 +133,20 @@ class TieredLogTest {
         List<LogItem.Finding> findings = new ArrayList<>();
         LogInspection.of(DATA, sim.disk()).verify(new LogInspection.CheckOptions(false, true), findings::add);
         return findings;
+    }
+
+    @Test
+    void keepsTheRecordsFromWhichProducersHaveToBeLoadedAgain() {
+        fill();
+        LogState state = ((RelocatableLog) log()).current().state();
+        state.incompleteProducersFrom(2);
+
+        configure(TIERED.with(UPLOADED));
+        assertThat(starts()).containsExactly(0L, 2L);
+
+        state.incompleteProducersFrom(IncompleteProducers.NONE);
+        sweep();
+        assertThat(starts()).containsExactly(0L, 4L);
     }
 
     @Test

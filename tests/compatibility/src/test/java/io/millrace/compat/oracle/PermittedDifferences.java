@@ -207,8 +207,23 @@ final class PermittedDifferences {
     /** Returns the differences between two normalized transcripts as {@code path: expected -> actual}. */
     static List<String> between(JsonNode expected, JsonNode actual) {
         var differences = new ArrayList<String>();
-        compare("", expected, actual, differences);
+        compare("", withNumberedProducers(expected), withNumberedProducers(actual), differences);
         return differences;
+    }
+
+    /** Replaces the producer ids of fetched batches, which {@link LogContents} writes as {@code id/epoch/sequence}. */
+    private static JsonNode withNumberedProducers(JsonNode transcript) {
+        JsonNode copy = transcript.deepCopy();
+        var numbers = new HashMap<String, Integer>(Map.of("-1", 0));
+        for (JsonNode batch : copy.findParents("producer")) {
+            String producer = batch.path("producer").asText();
+            int end = producer.indexOf('/');
+            if (end > 0) {
+                int number = numbers.computeIfAbsent(producer.substring(0, end), _ -> numbers.size());
+                ((ObjectNode) batch).put("producer", "<producer " + number + ">" + producer.substring(end));
+            }
+        }
+        return copy;
     }
 
     private static void compare(String path, JsonNode expected, JsonNode actual, List<String> out) {

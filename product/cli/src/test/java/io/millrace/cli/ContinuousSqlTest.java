@@ -46,14 +46,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("system")
 class ContinuousSqlTest {
     private static final long MINUTE_MS = 60_000;
-    private static final long FIRST_MS = Instant.now()
-            .minus(Duration.ofDays(1))
-            .truncatedTo(ChronoUnit.HOURS)
-            .toEpochMilli();
 
     @TempDir
     static Path files;
 
+    private static long firstMs;
     private static BrokerServer broker;
     private static InProcessCommands commands;
     private static Map<String, Object> connection;
@@ -63,6 +60,10 @@ class ContinuousSqlTest {
 
     @BeforeAll
     static void start() throws IOException {
+        firstMs = Instant.now()
+                .minus(Duration.ofDays(1))
+                .truncatedTo(ChronoUnit.HOURS)
+                .toEpochMilli();
         System.setProperty(
                 Contexts.DIRECTORY_PROPERTY, files.resolve("contexts").toString());
         broker = InProcessCommands.broker(files.resolve("data"), Map.of("num.partitions", "1"));
@@ -143,10 +144,10 @@ class ContinuousSqlTest {
         awaitValues(output, once);
 
         last.close();
-        long resetMs = FIRST_MS + (random.nextBoolean() ? 10 : 12) * MINUTE_MS;
+        long resetMs = firstMs + (random.nextBoolean() ? 10 : 12) * MINUTE_MS;
         commands.run("group reset " + output + " --from " + Instant.ofEpochMilli(resetMs));
         run(withShortIdle(second));
-        String firstWindow = "{\"window_start\":\"" + Instant.ofEpochMilli(FIRST_MS + 15 * MINUTE_MS);
+        String firstWindow = "{\"window_start\":\"" + Instant.ofEpochMilli(firstMs + 15 * MINUTE_MS);
         long repeated =
                 once.stream().filter(row -> row.compareTo(firstWindow) > 0).count();
         eventually(() -> assertThat(values(output)).hasSizeGreaterThanOrEqualTo(once.size() + (int) repeated));
@@ -160,7 +161,7 @@ class ContinuousSqlTest {
             var _ = producer.send(new ProducerRecord<>(
                     topic,
                     random.nextInt(partitions),
-                    FIRST_MS + n * 1_000L + random.nextInt(5_000),
+                    firstMs + n * 1_000L + random.nextInt(5_000),
                     "host" + random.nextInt(50),
                     "{\"level\":%s,\"shop\":\"s%d\",\"n\":%d}".formatted(level, random.nextInt(3), n)));
         }
@@ -170,9 +171,9 @@ class ContinuousSqlTest {
     @Test
     void writesLateAndFailingRecordsOnceAsDeadLetters() {
         commands.run("topic create amounts");
-        send("amounts", 0, FIRST_MS, "{\"n\":\"1\"}", "{\"n\":\"x\"}", "{\"n", "{\"n\":\"2\"}");
-        send("amounts", 0, FIRST_MS + 2 * MINUTE_MS, "{\"n\":\"4\"}");
-        send("amounts", 0, FIRST_MS, "{\"n\":\"8\"}");
+        send("amounts", 0, firstMs, "{\"n\":\"1\"}", "{\"n\":\"x\"}", "{\"n", "{\"n\":\"2\"}");
+        send("amounts", 0, firstMs + 2 * MINUTE_MS, "{\"n\":\"4\"}");
+        send("amounts", 0, firstMs, "{\"n\":\"8\"}");
         String sql = "SELECT sum(value.n::INT) AS n FROM amounts";
         var sums = new Pipeline("amounts", "sums", "sums", sql, windows(1, 3_600_000), "rejected");
         RunningQuery query = run(sums);
@@ -203,8 +204,8 @@ class ContinuousSqlTest {
         eventually(() -> assertThat(mask.messages()).contains("runs another query"));
         assertThat(mask.messages()).doesNotContain("Reading");
         old.close();
-        send("users", 0, FIRST_MS, "a");
-        send("users", 1, FIRST_MS, "b");
+        send("users", 0, firstMs, "a");
+        send("users", 1, firstMs, "b");
         awaitValues("masked", List.of("hidden", "hidden"));
     }
 
@@ -213,11 +214,11 @@ class ContinuousSqlTest {
         commands.run("topic create events --partitions 2");
         Pipeline copy = pipeline("FROM events", "events", "copy", 0);
         String command = "sql --into copy -g copy --from end";
-        send("events", 0, FIRST_MS, "1");
-        send("events", 1, FIRST_MS, "2");
+        send("events", 0, firstMs, "1");
+        send("events", 1, firstMs, "2");
         copyUntil(copy, "1", "2");
 
-        send("events", 0, FIRST_MS, "deleted", "3");
+        send("events", 0, firstMs, "deleted", "3");
         try (Admin admin = Admin.create(connection)) {
             admin.deleteRecords(Map.of(new TopicPartition("events", 0), RecordsToDelete.beforeOffset(2)))
                     .all()
@@ -237,7 +238,7 @@ class ContinuousSqlTest {
         commands.run("group delete copy");
         String refusal = commands.run(ExitCode.USAGE, command, copy.sql());
         commands.run(advice(refusal).replace("START", "end"));
-        send("events", 1, FIRST_MS, "5");
+        send("events", 1, firstMs, "5");
         copyUntil(copy, "1", "2", "3", "4", "5");
     }
 

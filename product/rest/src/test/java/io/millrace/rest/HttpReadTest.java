@@ -242,7 +242,7 @@ class HttpReadTest {
         api.create("times", 1);
         long ms = Instant.now().minusSeconds(3_600).getEpochSecond() * 1000;
         try (var producer = api.producer(Map.of())) {
-            producer.send(new ProducerRecord<>("times", 0, ms - 1, "k", "early"));
+            var _ = producer.send(new ProducerRecord<>("times", 0, ms - 1, "k", "early"));
             producer.send(new ProducerRecord<>("times", 0, ms, "k", "wanted")).get();
         }
 

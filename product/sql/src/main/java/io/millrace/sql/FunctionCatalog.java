@@ -13,13 +13,6 @@ import java.util.stream.Stream;
 /** Reads the signatures of the functions that a query calls, and replaces the few overloads of DuckDB that give wrong results. */
 final class FunctionCatalog {
     /**
-     * Of the functions of text, only repeat takes an untyped argument for a BLOB, which would turn the text beside it into bytes. The constant fits
-     * a list, and makes an untyped argument text.
-     */
-    private static final String REPEAT =
-            "repeat(%1$s, count) AS system.main.repeat(CASE WHEN true THEN %1$s ELSE '[]' END, count)";
-
-    /**
      * Rounds down in the local time. Up to an hour, it subtracts the rest from the instant, because a local hour occurs twice when the clocks go back.
      * DuckDB's date_trunc merges these two hours, and its time_bucket counts in UTC. Overloads by type would fail for an aggregate as the argument.
      */
@@ -31,29 +24,42 @@ final class FunctionCatalog {
 
     private static final String SHORT_PART = "hour(system.main.date_trunc(part, TIMESTAMP '2000-01-01 23:00:00')) = 23";
     private static final String SHORT_WIDTH = "bucket_width::INTERVAL <= INTERVAL 1 HOUR";
-    private static final String WITH_THIRD_ARGUMENT =
-            ", (bucket_width, \"timestamp\", %1$s) AS system.main.time_bucket(bucket_width, \"timestamp\", %1$s)";
-
-    private static final String SIGNATURES = """
-            SELECT function_name, coalesce(return_type, 'T'), array_to_string([coalesce(p, 'T') FOR p IN parameter_types], ';')
-            FROM duckdb_functions() WHERE database_name = 'system' AND function_type <> 'table' AND function_name IN (%s)""";
 
     private FunctionCatalog() {}
 
     static void correctOverloads(Engine engine, Query query) {
         for (String function : functions(query)) {
             switch (function) {
-                case "repeat" -> define(engine, REPEAT.formatted(parameter(query, function, "string|blob|list|value")));
+                case "repeat" -> define(engine, repeat(parameter(query, function, "string|blob|list|value")));
                 case "date_trunc", "datetrunc" -> defineUnlessUtc(engine, rounding(function, "part", SHORT_PART));
                 case "time_bucket" ->
                     defineUnlessUtc(
                             engine,
                             rounding(function, "bucket_width", SHORT_WIDTH)
-                                    + WITH_THIRD_ARGUMENT.formatted(
-                                            parameter(query, function, "origin|offset|timezone")));
+                                    + bucketWithThirdArgument(parameter(query, function, "origin|offset|timezone")));
                 default -> {}
             }
         }
+    }
+
+    /**
+     * Of the functions of text, only repeat takes an untyped argument for a BLOB, which would turn the text beside it into bytes. The constant fits
+     * a list, and makes an untyped argument text.
+     */
+    private static String repeat(String parameter) {
+        return "repeat(%1$s, count) AS system.main.repeat(CASE WHEN true THEN %1$s ELSE '[]' END, count)"
+                .formatted(parameter);
+    }
+
+    private static String bucketWithThirdArgument(String parameter) {
+        return ", (bucket_width, \"timestamp\", %1$s) AS system.main.time_bucket(bucket_width, \"timestamp\", %1$s)"
+                .formatted(parameter);
+    }
+
+    private static String signaturesSql(String names) {
+        return """
+                SELECT function_name, coalesce(return_type, 'T'), array_to_string([coalesce(p, 'T') FOR p IN parameter_types], ';')
+                FROM duckdb_functions() WHERE database_name = 'system' AND function_type <> 'table' AND function_name IN (%s)""".formatted(names);
     }
 
     /** The parameters have DuckDB's names. A plain cast would fail for a constant INTERVAL or TIME, although its branch does not run. */
@@ -100,7 +106,7 @@ final class FunctionCatalog {
         String names = functions(query).stream().map(SqlText::literal).collect(Collectors.joining(", "));
         if (!names.isEmpty()) {
             engine.rows(
-                    SIGNATURES.formatted(names),
+                    signaturesSql(names),
                     row -> overloads.add(new Signatures.Overload(
                             String.valueOf(row.get(0)),
                             String.valueOf(row.get(1)),

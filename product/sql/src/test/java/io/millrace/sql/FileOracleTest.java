@@ -52,9 +52,6 @@ class FileOracleTest {
             "SELECT id, kind FROM (SELECT $* FROM t) WHERE part0.f0 IS NOT NULL");
 
     /** Reads every line for the types, and makes no maps of objects with many names. */
-    private static final String READ_FILE =
-            "CREATE TABLE t AS FROM read_json(%s, sample_size = -1, map_inference_threshold = -1, field_appearance_threshold = 0)";
-
     @Test
     void givesWhatDuckDbGivesOnFileOrWarns(@TempDir Path directory) throws IOException {
         long firstSeed = Long.getLong("seed", 3);
@@ -66,7 +63,8 @@ class FileOracleTest {
                     var oracle = new Engine()) {
                 lines.forEach(line -> topics.add("t", 0, 0, null, line.getBytes(StandardCharsets.UTF_8)));
                 oracle.execute("SET TimeZone = 'UTC'");
-                oracle.execute(READ_FILE.formatted(SqlText.literal(file.toString())));
+                oracle.execute("CREATE TABLE t AS FROM read_json(" + SqlText.literal(file.toString())
+                        + ", sample_size = -1, map_inference_threshold = -1, field_appearance_threshold = 0)");
                 int compared = 0;
                 for (String sql : QUERIES) {
                     compared += compare(topics, oracle, sql, isTidy, "seed " + seed + ": " + sql) ? 1 : 0;

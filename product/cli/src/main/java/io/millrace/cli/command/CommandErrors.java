@@ -37,24 +37,7 @@ public final class CommandErrors {
                                 + " matches the listener.");
             case TopicExistsException e ->
                 failure(ExitCode.FAILED, e, message + ". --if-not-exists skips topics that exist.");
-            case SslAuthenticationException e
-            when rootCause(e) instanceof CertificateNotYetValidException
-                    || rootCause(e) instanceof CertificateExpiredException ->
-                failure(
-                        ExitCode.FAILED,
-                        e,
-                        "TLS handshake failed: the broker's certificate is not valid at this time ("
-                                + message(rootCause(e))
-                                + "). Check the clocks of both machines, and renew the certificate. A Millrace broker"
-                                + " renews a certificate of its cluster when it restarts.");
-            case SslAuthenticationException e ->
-                failure(
-                        ExitCode.FAILED,
-                        e,
-                        "TLS handshake failed: " + message(rootCause(e))
-                                + ". If the broker's certificate is not trusted, set ssl.truststore.location to its CA"
-                                + " certificate in the file for --client-config. The CA certificate of a Millrace"
-                                + " broker is meta/ca.pem in its data directory.");
+            case SslAuthenticationException e -> failure(ExitCode.FAILED, e, explainHandshake(rootCause(e)));
             case AuthenticationException e ->
                 failure(
                         ExitCode.FAILED,
@@ -93,6 +76,18 @@ public final class CommandErrors {
                         "Unexpected " + cause.getClass().getSimpleName() + ": " + message
                                 + ". This is a bug in Millrace. --verbose shows the stack trace.");
         };
+    }
+
+    private static String explainHandshake(Throwable cause) {
+        if (cause instanceof CertificateNotYetValidException || cause instanceof CertificateExpiredException) {
+            return "TLS handshake failed: the broker's certificate is not valid at this time (" + message(cause)
+                    + "). Check the clocks of both machines, and renew the certificate. A Millrace broker"
+                    + " renews a certificate of its cluster when it restarts.";
+        }
+        return "TLS handshake failed: " + message(cause)
+                + ". If the broker's certificate is not trusted, set ssl.truststore.location to its CA"
+                + " certificate in the file for --client-config. The CA certificate of a Millrace"
+                + " broker is meta/ca.pem in its data directory.";
     }
 
     private static String explainClientFailure(KafkaException failure) {

@@ -38,11 +38,11 @@ public record PushTelemetryHandler(ClientTelemetry telemetry) implements ApiHand
             return CompletableFuture.completedFuture(response(error));
         }
         context.retainBody();
-        return CompletableFuture.supplyAsync(() -> response(store(context, client, request)), context.blocking())
+        return CompletableFuture.supplyAsync(() -> response(store(client, request)), context.blocking())
                 .whenComplete((_, _) -> context.releaseBody());
     }
 
-    private Errors store(RequestContext context, TelemetryClient client, PushTelemetryRequestData request) {
+    private Errors store(TelemetryClient client, PushTelemetryRequestData request) {
         return telemetry.store(
                 client,
                 request.metrics(),

@@ -1,8 +1,5 @@
 package io.millrace.storage.retention;
 
-import io.millrace.storage.log.LogState;
-import io.millrace.storage.partition.RelocatableLog;
-import io.millrace.storage.recovery.IncompleteProducers;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,6 +23,9 @@ import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.Tiering.RemoteRange;
 import io.millrace.storage.inspect.LogInspection;
 import io.millrace.storage.inspect.LogItem;
+import io.millrace.storage.log.LogState;
+import io.millrace.storage.partition.RelocatableLog;
+import io.millrace.storage.recovery.IncompleteProducers;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimulatedCrash;
 import io.millrace.storage.verification.LogProducer;

@@ -206,8 +206,9 @@ final class Ledger implements AutoCloseable {
         return report(ActivityQuery.Subject.UNKNOWN, "", UnknownLogRow.class);
     }
 
-    void giveUpAllDamage() throws Exception {
-        for (DamageRow row : damage()) {
+    /** Waits for some: the lost end of a log counts as damage only after its leader has taken over. */
+    void giveUpAllDamage() {
+        for (DamageRow row : await().atMost(TIMEOUT).until(this::damage, rows -> !rows.isEmpty())) {
             operations.call(
                     GiveUpOperation.TYPE,
                     new GiveUpOperation.Request(

@@ -37,6 +37,7 @@
     <module>product/server</module>
     <module>product/migration</module>
     <module>product/sql</module>
+    <module>product/connect</module>
     <module>product/cli</module>
     <module>packages/distribution</module>
     <module>libraries/embedded</module>
@@ -196,6 +197,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-sql</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-connect</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -23,6 +23,12 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-cli</artifactId>
     </dependency>
+    <!-- The scope keeps these jars out of lib. contents.xml puts them into lib/connect. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-connect</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <!-- The scope keeps this jar out of lib. contents.xml unpacks its native library. -->
     <dependency>
       <groupId>org.duckdb</groupId>
@@ -57,6 +63,9 @@
                   <directory>${project.build.directory}/millrace</directory>
                 </fileset>
                 <fileset>
+                  <directory>${project.build.directory}/connect-jars</directory>
+                </fileset>
+                <fileset>
                   <directory>${project.build.directory}</directory>
                   <includes>
                     <include>millrace-*.tar.gz</include>
@@ -66,6 +75,23 @@
                   </excludes>
                 </fileset>
               </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
+        <!-- the jars that only the worker needs. The assembly's own selection would also have those that are in lib -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>connect-jars</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy-dependencies</goal>
+            </goals>
+            <configuration>
+              <includeScope>provided</includeScope>
+              <outputDirectory>${project.build.directory}/connect-jars</outputDirectory>
             </configuration>
           </execution>
         </executions>
@@ -122,7 +148,7 @@
             <version>2.7.1</version>
             <configuration>
               <outputDirectory>${project.build.directory}</outputDirectory>
-              <includedScopes>compile,runtime</includedScopes>
+              <includedScopes>compile,runtime,provided</includedScopes>
               <excludedGroups>io.millrace</excludedGroups>
               <force>true</force>
             </configuration>

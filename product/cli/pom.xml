@@ -70,6 +70,12 @@
       <groupId>io.millrace</groupId>
       <artifactId>millrace-sql</artifactId>
     </dependency>
+    <!-- The launcher adds its jars for 'millrace connect' only. -->
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-connect</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>org.duckdb</groupId>
       <artifactId>duckdb_jdbc</artifactId>

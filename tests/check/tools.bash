@@ -11,6 +11,8 @@ add_tools_to_path() {
 
 has_python() { [ -x /usr/bin/python3 ] && /usr/bin/python3 -c "import $1" 2>/dev/null; }
 
+has_postgres() { command -v initdb >/dev/null || compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null; }
+
 has_node() {
   command -v node >/dev/null && command -v npm >/dev/null &&
     node -e 'const [a, b] = process.versions.node.split("."); process.exit(a > 22 || (a == 22 && b >= 22) ? 0 : 1)'
@@ -42,6 +44,7 @@ missing_packages() {
   compgen -G '/usr/lib/*/rsyslog/omkafka.so' >/dev/null || echo rsyslog-kafka
   command -v prometheus-alertmanager >/dev/null || echo prometheus-alertmanager
   [ -x /usr/sbin/nginx ] || echo nginx-light
+  [ "$1" != release ] || has_postgres || echo postgresql
   [ "$1" != release ] || command -v firefox-esr >/dev/null || echo firefox-esr
   if can_test_packages; then
     command -v ip >/dev/null || echo iproute2

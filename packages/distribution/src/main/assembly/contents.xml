@@ -42,6 +42,11 @@
     </dependencySet>
   </dependencySets>
   <fileSets>
+    <!-- Only 'millrace connect' has these on its class path. -->
+    <fileSet>
+      <directory>${project.build.directory}/connect-jars</directory>
+      <outputDirectory>lib/connect</outputDirectory>
+    </fileSet>
     <fileSet>
       <directory>${project.basedir}/src/main/licenses</directory>
       <outputDirectory>licenses</outputDirectory>
@@ -53,6 +58,10 @@
     <fileSet>
       <directory>${project.basedir}/../../docs</directory>
       <outputDirectory>docs</outputDirectory>
+    </fileSet>
+    <fileSet>
+      <directory>${project.basedir}/../../examples/postgres</directory>
+      <outputDirectory>examples/postgres</outputDirectory>
     </fileSet>
   </fileSets>
   <files>

@@ -73,6 +73,14 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot measure the lag of some groups"
           description: "MillraceConsumerBehind does not cover them. `millrace group lag` names them, and `millrace doctor` finds absent leaders."
+      - alert: MillraceConnectorProblem
+        # One scrape without a value must not restart the wait.
+        expr: max by (workers, connector) (last_over_time(millrace_connector_problem[2m])) == 1
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Connector {{ $labels.connector }} has failed, has no tasks or no worker, or makes no progress"
+          description: "`millrace connector describe {{ $labels.connector }}` names the cause."
       - alert: MillraceDeadLetters
         # One scrape without a value must not restart the wait.
         expr: max by (group, topic) (last_over_time(millrace_share_group_dead_letter_records[2m])) > 0

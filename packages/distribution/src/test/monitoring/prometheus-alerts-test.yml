@@ -63,3 +63,15 @@ tests:
             exp_annotations:
               summary: "The cluster has no recent restore point"
               description: "`millrace doctor` names the cause."
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_connector_problem{workers="w", connector="down"}', values: '1x3 stale 1x6'}
+      - {series: 'millrace_connector_problem{workers="w", connector="restarted"}', values: '1 1 0x8'}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: MillraceConnectorProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, workers: w, connector: down}
+            exp_annotations:
+              summary: "Connector down has failed, has no tasks or no worker, or makes no progress"
+              description: "`millrace connector describe down` names the cause."

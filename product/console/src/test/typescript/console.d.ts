@@ -88,6 +88,7 @@ interface Reads {
     clusterId: string; broker: number; brokers: number; running: number; topics: number; partitions: number;
     internalPartitions: number; history: TrafficSample[]; traffic: Traffic | null; problems: Problem[]; unchecked: Problem[];
   };
+  connectors: Rows<ConnectorRow> & { activeWorkers: string[] };
   cluster: { brokers: Broker[]; directories: Disk[] };
   moves: {
     planned: number; done: number; active: number; failure: string | null;
@@ -126,6 +127,7 @@ interface Reads {
 }
 
 type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-topic' | 'purge-topic' | 'delete-topic'
+  | 'pause-connector' | 'resume-connector' | 'restart-connector'
   | 'configure-group' | 'delete-group' | 'configure-broker' | 'uncordon' | 'cancel-moves' | 'set-user'
   | 'delete-user' | 'remove-acl' | 'set-quota';
 
@@ -139,4 +141,13 @@ interface Changes extends Record<PlainChange, object> {
   redrive: { counts: { returned: number; skipped: number; deleted: number; remaining: number }; problems: string[] };
   rebalance: Plan;
   drain: Plan;
+}
+
+interface ConnectorRow {
+  workers: string;
+  verdict: { state: string; problem: string; action: string };
+  connector: {
+    name: string; type: string; consumerGroup: string; lag: number;
+    tasks: { state: string; hasWorker: boolean }[]; history: { failedMs: number; lastError: string };
+  };
 }

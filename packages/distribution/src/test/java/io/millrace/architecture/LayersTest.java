@@ -36,7 +36,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LayersTest {
     private static final int MAX_CLASSES_IN_PACKAGE = 30;
     private static final Pattern IMPORT = Pattern.compile("import (?:static )?io\\.millrace\\.(\\w+)");
-    private static final Pattern MAIN_DEPENDENCY = Pattern.compile("millrace-(\\w+)</artifactId>\\s*</dependency>");
+    private static final Pattern MAIN_DEPENDENCY = Pattern.compile("millrace-(\\w+)</artifactId>\\s*(?:<scope>provided</scope>\\s*)?</dependency>");
 
     /** The modules that each module may use, as in the table of ARCHITECTURE.md. It may also use whatever those may use. */
     private static final Map<String, List<String>> BUILDS_ON = Map.ofEntries(
@@ -59,7 +59,8 @@ class LayersTest {
             entry("server", List.of("console", "rest", "registry", "monitoring")),
             entry("migration", List.of("remote", "formats")),
             entry("sql", List.of("protocol", "formats")),
-            entry("cli", List.of("server", "migration", "sql")));
+            entry("connect", List.of("broker", "http", "migration")),
+            entry("cli", List.of("server", "migration", "sql", "connect")));
 
     private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
@@ -178,7 +179,7 @@ class LayersTest {
                 "console\\.ConsoleRoutes\\$.*",
                 "formats\\..*",
                 "network\\.user\\.ThrottledException",
-                "protocol\\.(RecordBatchFormat|LeaderClient|operation\\..*|records\\..*)",
+                "protocol\\.(RecordBatchFormat|LeaderClient|operation\\..*|connector\\..*|records\\..*)",
                 "metadata\\.(TopicImage|PartitionImage|BrokerRegistration|InternalTopics|config\\.UrlSecrets|balance\\.).*",
                 "broker\\.api\\.RequestStats",
                 "broker\\.verdict\\..*",
@@ -228,11 +229,23 @@ class LayersTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        packages("cli"), packages("migration"), packages("sql"), packages("server.embedded"))
+                        packages("cli"), packages("migration"), packages("sql"), packages("connect"), packages("server.embedded"))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("org.apache.kafka.clients..")
                         .and(not(name("org.apache.kafka.clients.admin.AlterConfigOp$OpType")))
                         .and(not(name("org.apache.kafka.clients.admin.ScramMechanism"))))
+                .check(CLASSES);
+    }
+
+    /** The jars of the worker are on the class path of {@code millrace connect} only. */
+    @Test
+    void onlyTheWorkerAndItsCommandsUseKafkaConnect() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(packages("connect"), packages("cli.connect"))
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(packages("connect"), "org.apache.kafka.connect..")
                 .check(CLASSES);
     }
 

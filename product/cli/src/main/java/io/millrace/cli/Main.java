@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.sql.SupervisedQuery;
 import java.io.BufferedOutputStream;
 import java.io.BufferedWriter;
 import java.io.FileDescriptor;
@@ -41,6 +42,7 @@ public final class Main {
             // without picocli: reading its annotations would add a third to the start
             case "start" -> start(arguments, out, err);
             case "__complete" -> CommandRunner.complete(arguments, out, err);
+            case SupervisedQuery.COMMAND -> CommandRunner.run(SupervisedQuery.awaitArguments(), out, err);
             case "help" -> help(arguments, out, err);
             default -> CommandRunner.run(args, out, err);
         };

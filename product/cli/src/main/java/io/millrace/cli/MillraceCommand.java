@@ -6,6 +6,8 @@ import io.millrace.cli.cluster.ClusterCommand;
 import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.completion.CompletionCommand;
 import io.millrace.cli.config.ConfigCommand;
+import io.millrace.cli.connect.ConnectCommand;
+import io.millrace.cli.connector.ConnectorCommand;
 import io.millrace.cli.context.ContextCommand;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.group.GroupCommand;
@@ -54,6 +56,8 @@ import picocli.CommandLine.Option;
             RestoreCommand.class,
             LogCommand.class,
             BenchCommand.class,
+            ConnectCommand.class,
+            ConnectorCommand.class,
             DoctorCommand.class,
             ContextCommand.class,
             CompletionCommand.class
@@ -73,7 +77,7 @@ import picocli.CommandLine.Option;
               1  the operation failed or was rejected
               2  invalid options or configuration
               3  no broker or schema registry responded
-              4  no such topic, partition, group, transaction or subject\
+              4  no such topic, partition, group, transaction, subject or connector\
             """)
 final class MillraceCommand extends CommandGroup implements IVersionProvider {
     @Option(

@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -58,17 +59,18 @@ public record RequestGuard(String hostName, boolean tls, ProxySettings proxy) {
                     headers.get("Origin"),
                     headers.get("Sec-Fetch-Site"),
                     headers.get("Content-Type"),
-                    protocol.equals("HTTP/1.0") || hasProxyHeader(headers));
+                    protocol.equals("HTTP/1.0") || isProxied(headers::contains));
         }
+    }
 
-        private static boolean hasProxyHeader(HttpHeaders headers) {
-            for (AsciiString name : PROXY_HEADERS) {
-                if (headers.contains(name)) {
-                    return true;
-                }
+    /** Whether a request has one of the headers that proxies add. */
+    public static boolean isProxied(Predicate<CharSequence> hasHeader) {
+        for (AsciiString name : PROXY_HEADERS) {
+            if (hasHeader.test(name)) {
+                return true;
             }
-            return false;
         }
+        return false;
     }
 
     /**

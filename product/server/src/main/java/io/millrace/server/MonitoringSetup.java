@@ -8,6 +8,7 @@ import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.activity.MemoryRow;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.LogDirStatus;
+import io.millrace.broker.connector.ConnectorReports;
 import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.lag.GroupPositionReader;
@@ -52,6 +53,7 @@ final class MonitoringSetup {
     private final CoordinatedGroups groups;
     private final LeaderLogs leaders;
     private final ClusterActivity activity;
+    private final ConnectorReports connectors;
 
     /** The sources of the reports on memory, load and tiered storage. */
     record Usage(BrokerMemory memory, LogDirStatus logDirs, Optional<TieringSources> tiering) {}
@@ -72,6 +74,7 @@ final class MonitoringSetup {
         this.health = new BrokerHealth(broker.metadata(), broker.replicas(), failure);
         this.groups = new CoordinatedGroups(
                 broker.groups(), new GroupPositionReader(requests, broker.brokerId(), broker.metadata()::image));
+        this.connectors = new ConnectorReports(broker.metadata()::image, requests);
         this.leaders = new LeaderLogs(broker.metadata()::image, broker.replicas(), requests);
         BrokerActivity local = opened.add(new BrokerActivity(
                 broker.metadata(),
@@ -160,6 +163,7 @@ final class MonitoringSetup {
                         new ConsumerLag(leaders, LAG_TIME_OF_METRICS),
                         shares.requests().partitions(),
                         shares.deadLetters(),
+                        connectors,
                         pushed,
                         registry),
                 node::quorum);

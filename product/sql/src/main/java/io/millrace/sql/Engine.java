@@ -10,6 +10,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -82,6 +83,13 @@ public final class Engine implements AutoCloseable {
         }
         execute("SET temp_directory = "
                 + SqlText.literal(spill == null ? "" : spill.path().toString()));
+    }
+
+    /** Keeps all later statements from files outside a directory, or from all files. DuckDB lets no statement undo that. */
+    public void restrictFiles(Optional<Path> directory) {
+        directory.ifPresent(allowed -> execute("SET allowed_directories = ["
+                + SqlText.literal(allowed.toAbsolutePath().normalize().toString()) + ']'));
+        execute("SET enable_external_access = false");
     }
 
     long memoryBytes() {
@@ -187,6 +195,9 @@ public final class Engine implements AutoCloseable {
                     + " Its layout is unclear. Use read_csv('FILE', ...) with strict_mode = false for mixed line ends, skip for title rows, or delim.";
         } else if (message.contains(UNTYPED_ARGUMENT) && message.contains("\"NULL\"")) {
             message += " An absent or null field has no type: cast it, as in year(value.paid::TIMESTAMPTZ).";
+        } else if (message.startsWith("Permission Error")) {
+            message = message.lines().findFirst().orElseThrow()
+                    + ". A submitted query reads only the files in --query-files of its worker, by their full paths.";
         } else if (message.contains("INSTALL ")) {
             message = message.lines().findFirst().orElseThrow()
                     + " (Millrace loads no extensions of DuckDB, and reads only local files.)";

@@ -2,6 +2,7 @@ package io.millrace.broker.verdict;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
+import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.Collection;
 import java.util.List;
@@ -49,6 +50,9 @@ public interface ClusterFacts {
 
     /** Empty if the brokers cannot count dead letters. */
     Optional<DeadLetterReport> deadLetters(List<String> groups);
+
+    /** Empty if the brokers know of no connectors, as with Apache Kafka. */
+    List<ConnectorList.Row> connectors();
 
     /** Whether the brokers are to search for lost files and test the object store. That costs too much for a page that refreshes itself. */
     boolean startsTests();

@@ -44,6 +44,7 @@ public final class ClusterVerdict {
             diagnosis.check("consumers", verdict::consumers);
             diagnosis.check("retention", () -> QueueRetention.check(diagnosis, facts, verdict.queues));
             diagnosis.check("dead letters", () -> DeadLetterChecks.check(diagnosis, facts, verdict.queues.keySet()));
+            diagnosis.check("connectors", () -> ConnectorChecks.check(diagnosis, facts));
         }
     }
 

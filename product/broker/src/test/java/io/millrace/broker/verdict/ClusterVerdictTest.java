@@ -12,6 +12,7 @@ import io.millrace.broker.verdict.ClusterFacts.TopicFacts;
 import io.millrace.broker.verdict.Diagnosis.Finding;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.metadata.InternalTopics;
+import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -195,6 +196,11 @@ class ClusterVerdictTest {
         @Override
         public Optional<DeadLetterReport> deadLetters(List<String> groups) {
             return Optional.of(new DeadLetterReport(deadLetters));
+        }
+
+        @Override
+        public List<ConnectorList.Row> connectors() {
+            return List.of();
         }
 
         @Override

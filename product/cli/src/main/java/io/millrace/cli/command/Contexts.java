@@ -29,7 +29,7 @@ public record Contexts(Path directory) {
         return new Contexts(Path.of(System.getProperty(DIRECTORY_PROPERTY, config + "/millrace/contexts")));
     }
 
-    static Optional<String> variable(String name) {
+    public static Optional<String> variable(String name) {
         return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
     }
 

@@ -11,6 +11,7 @@ import io.millrace.broker.verdict.ClusterFacts.Quorum;
 import io.millrace.broker.verdict.ClusterFacts.TopicFacts;
 import io.millrace.broker.verdict.DescribedMinInSync;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.operation.DeadLetterReport;
 import java.util.Collection;
 import java.util.HashMap;
@@ -153,6 +154,11 @@ public final class AdminFacts implements ClusterFacts {
     @Override
     public Optional<DeadLetterReport> deadLetters(List<String> groups) {
         return AdminCommand.operations(admin).find(DeadLetterReport.TYPE, new DeadLetterReport.Request(groups));
+    }
+
+    @Override
+    public List<ConnectorList.Row> connectors() {
+        return ConnectorList.find(AdminCommand.operations(admin));
     }
 
     @Override

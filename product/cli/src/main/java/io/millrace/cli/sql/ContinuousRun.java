@@ -59,8 +59,13 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
                 throw CliException.topicNotFound(pipeline.input());
             }
             warnOfUtcWindows(pipeline.windows());
-            signal.onSignal(running::stop);
-            running.run();
+            if (options.continuous.check) {
+                running.check();
+                tell("The query can run.");
+            } else {
+                signal.onSignal(running::stop);
+                running.run();
+            }
             exitCode = ExitCode.DONE;
         } finally {
             signal.finished(exitCode);

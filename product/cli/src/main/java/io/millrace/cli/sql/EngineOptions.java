@@ -4,13 +4,14 @@ import io.millrace.cli.command.CliException;
 import io.millrace.sql.Engine;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The memory and the disk that a query may use. */
-final class EngineOptions {
+public final class EngineOptions {
     private static final long MEMORY_BYTES_MIN = 64L << 20;
 
     @Option(
@@ -24,11 +25,22 @@ final class EngineOptions {
     @Nullable
     Path directory;
 
+    @Option(names = "--files-in", paramLabel = "DIR", description = "Let the query read no files outside this directory.")
+    @Nullable
+    Path files;
+
+    @Option(names = "--no-files", description = "Let the query read no files.")
+    boolean noFiles;
+
     Engine open() {
         if (directory != null && !(Files.isDirectory(directory) && Files.isWritable(directory))) {
             throw CliException.usage("--temp-dir must be a writable directory, but it is " + directory + '.');
         }
-        return new Engine(memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes(memory), temporaryDirectory());
+        var engine = new Engine(memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes("--memory", memory), temporaryDirectory());
+        if (noFiles || files != null) {
+            engine.restrictFiles(noFiles ? Optional.empty() : Optional.ofNullable(files));
+        }
+        return engine;
     }
 
     Path temporaryDirectory() {
@@ -37,13 +49,13 @@ final class EngineOptions {
                 : Path.of(System.getenv().getOrDefault("TMPDIR", System.getProperty("java.io.tmpdir")));
     }
 
-    private static long bytes(String text) {
+    public static long bytes(String option, String text) {
         Matcher size = Pattern.compile("(?i)(\\d{1,6}) ?([MG])(i?B)?").matcher(text);
         long bytes =
                 size.matches() ? Long.parseLong(size.group(1)) << (size.group(2).equalsIgnoreCase("G") ? 30 : 20) : 0;
         if (bytes < MEMORY_BYTES_MIN) {
             throw CliException.usage(
-                    "--memory must be a size of at least 64MB, such as 4GB, but it is '" + text + "'.");
+                    option + " must be a size of at least 64MB, such as 4GB, but it is '" + text + "'.");
         }
         return bytes;
     }

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
+import io.millrace.cli.record.PointOption;
 import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.cli.registry.RegistryOptions;
@@ -52,6 +53,7 @@ import picocli.CommandLine.Parameters;
               millrace sql "DESCRIBE SELECT value.* FROM orders"
               millrace sql "FROM logs WHERE value.level = 'ERROR'" --into errors -g filter
               millrace sql "SELECT count(*) AS n FROM errors" --window 1m --into n -g count
+              millrace sql "FROM logs" --into copy -g copy --submit
               millrace sql --file report.sql --from 5m --watch\
             """)
 public final class SqlCommand extends CliCommand {
@@ -108,6 +110,11 @@ public final class SqlCommand extends CliCommand {
         try (Engine engine = limits.open();
                 RegistryConnection connection = registry.open(client)) {
             Query query = Query.parse(engine, statement);
+            if (continuous.submit) {
+                var pipeline = continuous.pipeline(query, PointOption.parse("--from", range.from));
+                out().println(Table.printable(new QuerySubmission(this, commandLine().getParseResult()).run(pipeline)));
+                return ExitCode.DONE;
+            }
             CsvGuesses.warnings(engine, query)
                     .forEach(warning -> err().println("millrace: " + Table.printable(warning)));
             var decoding = new RecordDecoding(new SchemaCache(connection.client()), keyDecoder, valueDecoder);

@@ -15,6 +15,8 @@ import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.operation.DeadLetterReport;
 import java.io.IOException;
 import java.util.List;
@@ -169,6 +171,16 @@ final class UserFacts implements ClusterFacts {
     public Optional<DeadLetterReport> deadLetters(List<String> groups) {
         requireTime();
         return view.operations().find(DeadLetterReport.TYPE, new DeadLetterReport.Request(groups));
+    }
+
+    @Override
+    public List<ConnectorList.Row> connectors() {
+        if (image.topic(ConnectTopics.REPORTS.topic()).isEmpty()) {
+            return List.of();
+        }
+        requireCluster();
+        requireTime();
+        return ConnectorList.find(view.operations());
     }
 
     private void requireTime() {

@@ -3,6 +3,7 @@ import { access } from './access.js';
 import { clients, changes } from './activity.js';
 import { post, TOKEN } from './api.js';
 import { broker, cluster } from './cluster.js';
+import { connectors } from './connectors.js';
 import { h, show, button, card, heading } from './dom.js';
 import { reason } from './format.js';
 import { field, form, input, select } from './forms.js';
@@ -17,11 +18,13 @@ import { topics } from './topics.js';
 
 const pages = new Map(Object.entries({
   overview, topics, topic, messages, schemas, subject, schema, groups, group, cluster, broker, clients, changes, access,
+  connectors,
 }));
 /** The conditions of the pages that not every user can open. @type {Record<string, () => boolean>} */
 const OFFERED = {
   messages: () => mayOnSomeTopic('READ') || mayOnSomeTopic('WRITE'),
   cluster: () => mayOnCluster('DESCRIBE'),
+  connectors: () => mayOnCluster('DESCRIBE'),
   clients: () => mayOnCluster('DESCRIBE'),
   changes: () => mayOnCluster('DESCRIBE', 'DESCRIBE_CONFIGS'),
   access: () => mayOnCluster('DESCRIBE') || mayOnCluster('DESCRIBE_CONFIGS'),

@@ -1,6 +1,7 @@
 package io.millrace.migration.cluster;
 
 import io.millrace.migration.MigrationException;
+import io.millrace.protocol.connector.ConnectTopics;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
@@ -32,6 +33,7 @@ public record TopicSelection(List<String> included, List<String> excluded) {
             selected.addAll(matching);
         }
         excluded.forEach(pattern -> selected.removeIf(matcher(pattern)));
+        selected.removeIf(ConnectTopics::isTransient);
         return selected;
     }
 

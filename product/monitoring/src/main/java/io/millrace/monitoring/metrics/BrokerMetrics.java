@@ -2,6 +2,7 @@ package io.millrace.monitoring.metrics;
 
 import io.millrace.broker.activity.BrokerActivity;
 import io.millrace.broker.api.share.DeadLetterCounter;
+import io.millrace.broker.connector.ConnectorReports;
 import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.share.SharePartitions;
@@ -66,6 +67,7 @@ public final class BrokerMetrics {
                 new LagMetrics(clients.groups(), clients.lag()),
                 new ShareGroupMetrics(clients.shares()),
                 new DeadLetterMetrics(clients.deadLetters()),
+                new ConnectorMetrics(clients.connectors(), replicas.brokerId()),
                 new ClientMetrics(clients.pushed()),
                 clients.registry());
     }
@@ -82,6 +84,7 @@ public final class BrokerMetrics {
             ConsumerLag lag,
             SharePartitions shares,
             DeadLetterCounter deadLetters,
+            ConnectorReports connectors,
             PushedMetrics pushed,
             RegistryMetrics registry) {}
 

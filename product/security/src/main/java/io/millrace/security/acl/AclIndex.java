@@ -1,5 +1,6 @@
 package io.millrace.security.acl;
 
+import io.millrace.protocol.connector.ConnectTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -56,7 +57,7 @@ public final class AclIndex {
             AclOperation operation,
             ResourceType type,
             String name) {
-        Decider decider = new Decider(host, operation);
+        Decider decider = new Decider(host, operation, isOfConnect(type, name));
         patterns(principal, type).forEachMatching(name, decider);
         if (decider.denied == null) {
             patterns(everybody(principal), type).forEachMatching(name, decider);
@@ -66,6 +67,11 @@ public final class AclIndex {
         }
         Rule rule = decider.denied == null ? decider.allowed : decider.denied;
         return rule == null ? null : rule.decision;
+    }
+
+    /** Whether this is a topic of Kafka Connect, or a prefix that matches no others. */
+    static boolean isOfConnect(ResourceType type, String name) {
+        return type == ResourceType.TOPIC && name.startsWith(ConnectTopics.PREFIX);
     }
 
     Set<KafkaPrincipal> principals() {
@@ -165,10 +171,13 @@ public final class AclIndex {
     private static final class Decider {
         private final String host;
         private final AclOperation operation;
+        private final boolean isForConnect;
         private @Nullable Rule denied;
         private @Nullable Rule allowed;
 
-        Decider(String host, AclOperation operation) {
+        /** @param isForConnect whether only rules for the topics of Kafka Connect allow, and no wider ones */
+        Decider(String host, AclOperation operation, boolean isForConnect) {
+            this.isForConnect = isForConnect;
             this.host = host;
             this.operation = operation;
         }
@@ -176,6 +185,7 @@ public final class AclIndex {
         void look(Rule rule) {
             if (rule.decision.allowed()) {
                 if (allowed == null
+                        && (!isForConnect || rule.acl.pattern().name().startsWith(ConnectTopics.PREFIX))
                         && (rule.isFor(host, operation)
                                 || (implies(rule.acl.entry().operation(), operation) && rule.isForHost(host)))) {
                     allowed = rule;

@@ -75,6 +75,11 @@ public final class ContinuousQuery {
         stopped = true;
     }
 
+    /** @throws QueryException if the group belongs to another pipeline, or may have lost its offsets */
+    public void check() {
+        start.isFirst();
+    }
+
     public void run() {
         boolean isFirst = start.isFirst();
         OutputTopic.prepare(clients, pipeline, rows, notices);

@@ -80,7 +80,7 @@ class BundledLicensesIT {
     }
 
     private static List<Path> libraries(Path lib) throws IOException {
-        try (var files = Files.list(lib)) {
+        try (var files = Files.walk(lib)) {
             return files.filter(file -> file.getFileName().toString().matches("(?!millrace-).*\\.jar"))
                     .toList();
         }

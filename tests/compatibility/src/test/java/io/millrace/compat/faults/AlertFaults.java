@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.FreePort;
+import io.millrace.compat.MillraceWorker;
 import io.millrace.compat.RawConnection;
 import io.millrace.compat.ShiftedClock;
 import io.millrace.compat.StartedBroker;
@@ -201,6 +202,20 @@ final class AlertFaults implements AutoCloseable {
         Files.move(folder, volume.resolve("moved"));
         Files.createFile(folder);
         write(TIERED.topic(), 2, 600_000);
+    }
+
+    void loseAllWorkers() throws IOException {
+        Path connector = Files.writeString(volume.resolve("orphan.properties"), """
+                name=orphan
+                connector.class=MirrorHeartbeatConnector
+                source.cluster.alias=a
+                target.cluster.alias=b
+                target.cluster.bootstrap.servers=%s
+                heartbeats.topic.replication.factor=-1
+                """.formatted(cluster.broker(0).bootstrap()));
+        try (var _ = new MillraceWorker(volume, cluster.broker(0))) {
+            cluster.broker(0).millrace("connector", "create", connector.toString()).assertSucceeded();
+        }
     }
 
     void stopBroker() {

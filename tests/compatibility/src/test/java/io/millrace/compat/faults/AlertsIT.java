@@ -70,6 +70,7 @@ class AlertsIT {
                             "job='single'",
                             "CertificateExpires")),
             List.of(
+                    new Case(AlertFaults::loseAllWorkers, "connector='orphan'", "ConnectorProblem"),
                     new Case(AlertFaults::flipBit, "broker_index='1'", "CorruptRecords"),
                     new Case(
                             AlertFaults::loseObject,

@@ -1,0 +1,200 @@
+package io.millrace.cli.connect;
+
+import io.millrace.cli.command.BootstrapServers;
+import io.millrace.cli.command.CliCommand;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.CommandErrors;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.OAuthLocations;
+import io.millrace.cli.command.PropertiesFile;
+import io.millrace.cli.command.StopSignal;
+import io.millrace.cli.sql.EngineOptions;
+import io.millrace.cli.sql.SupervisedQuery;
+import io.millrace.connect.RunningWorker;
+import io.millrace.connect.WorkerSettings;
+import io.millrace.connect.query.QueryHost;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.ApiException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace connect}. */
+@Command(
+        name = "connect",
+        header = "Run a worker for connectors and submitted queries.",
+        customSynopsis = {"millrace connect [OPTIONS]", "millrace connect plugin COMMAND"},
+        description = """
+            Runs a distributed worker of Kafka Connect until Ctrl-C. Workers of one group share the work, also on several machines.
+            'millrace connector' manages their connectors.\
+            """,
+        subcommands = PluginCommand.class,
+        footer = """
+            Examples:
+              millrace connect
+              millrace connect --client-config worker.properties --secrets /run/secrets
+              millrace connect --config connect-distributed.properties\
+            """)
+public final class ConnectCommand extends CliCommand {
+    private static final int PORT_DEFAULT = 8083;
+    private static final int PORTS_TRIED = 20;
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
+
+    /** A client file is also for other programs. These keys would mean something else to a worker. */
+    private static final Set<String> NOT_FROM_CLIENT_FILE = Set.of("group.id", "client.id", "group.protocol", "session.timeout.ms");
+
+    /** It warns at each start of optional features that the Java runtime lacks. Its level lasts while this reference does. */
+    private static final Logger JERSEY = Logger.getLogger("org.glassfish.jersey");
+
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    @Option(names = "--config", paramLabel = "FILE", description = "Settings of Kafka Connect, such as connect-distributed.properties.")
+    @Nullable
+    Path config;
+
+    @Option(names = {"-g", "--group"}, paramLabel = "GROUP", description = "The group of workers to join. Default: millrace-connect.")
+    @Nullable
+    String group;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "URL",
+            description = "Address of the REST API. Default: http://127.0.0.1:8083, or the next free port.")
+    @Nullable
+    String listen;
+
+    @Option(names = "--insecure", description = "Allow the REST API on other addresses without TLS and logins.")
+    boolean insecure;
+
+    @Mixin
+    PluginsOption plugins = new PluginsOption();
+
+    @Option(names = "--secrets", paramLabel = "DIR", description = "Let configurations take secrets from the files in this directory.")
+    @Nullable
+    Path secrets;
+
+    @Option(names = "--query-files", paramLabel = "DIR", description = "Let queries read the files in this directory. Default: none.")
+    @Nullable
+    Path queryFiles;
+
+    @Option(names = "--query-memory", paramLabel = "SIZE", description = "The --memory of each query. Default: ${DEFAULT-VALUE}.")
+    String queryMemory = "512MB";
+
+    @Override
+    public Integer call() {
+        requireDirectory("--plugins", plugins.given);
+        requireDirectory("--secrets", secrets);
+        requireDirectory("--query-files", queryFiles);
+        EngineOptions.bytes("--query-memory", queryMemory);
+        Map<String, String> settings = settings();
+        JERSEY.setLevel(Level.SEVERE);
+        new BootstrapServers(settings.getOrDefault("bootstrap.servers", "")).requireReachable();
+
+        var signal = new StopSignal(STOP_TIMEOUT);
+        var stop = new CountDownLatch(1);
+        int exitCode = ExitCode.FAILED;
+        try (var worker = new RunningWorker(
+                new WorkerSettings(settings, plugins.directory(), Optional.ofNullable(secrets), insecure),
+                new QueryHost(SupervisedQuery.command(), queryOptions(), client.withUserProperties(new HashMap<>())))) {
+            signal.onSignal(stop::countDown);
+            out().println("Worker " + worker.id() + " has joined the group " + worker.group() + ". REST API: " + settings.get("listeners"));
+            out().flush();
+            stop.await();
+            exitCode = ExitCode.DONE;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (KafkaException e) {
+            throw explain(e, settings);
+        } finally {
+            signal.finished(exitCode);
+        }
+        return exitCode;
+    }
+
+    /** Kafka Connect wraps the cause in an exception that says only which step has failed. */
+    private static CliException explain(KafkaException failure, Map<String, String> settings) {
+        Throwable cause = failure;
+        while (cause.getCause() != null && !(cause instanceof ApiException)) {
+            cause = cause.getCause();
+        }
+        if (cause instanceof BindException) {
+            return CliException.failed(
+                    "Cannot listen on " + settings.get("listeners") + ": " + cause.getMessage() + ". Choose another address with --listen.", failure);
+        }
+        return cause instanceof KafkaException
+                ? CommandErrors.explain(cause)
+                : CliException.failed(failure.getMessage() + ": " + cause.getMessage() + '.', failure);
+    }
+
+    /** Options win over the file. A file with an address does not get the login of a context, which may be for another cluster. */
+    private Map<String, String> settings() {
+        Map<String, String> file = config == null ? Map.of() : PropertiesFile.read("--config", config);
+        var given = commandLine().getParseResult();
+        boolean namesCluster = Stream.of("--bootstrap", "--client-config", "--context").anyMatch(given::hasMatchedOption);
+        Map<String, Object> settings = new HashMap<>();
+        if (namesCluster || !file.containsKey("bootstrap.servers")) {
+            client.withUserProperties(settings).keySet().removeAll(NOT_FROM_CLIENT_FILE);
+            settings.put("bootstrap.servers", client.bootstrap());
+        }
+        Map<String, String> all = new HashMap<>(file);
+        settings.forEach((key, value) -> all.putIfAbsent(key, value.toString()));
+        if (given.hasMatchedOption("--bootstrap")) {
+            all.put("bootstrap.servers", client.bootstrap());
+        }
+        all.putAll(client.properties());
+        if (group != null) {
+            all.put("group.id", group);
+        }
+        if (listen != null) {
+            all.put("listeners", listen.contains("://") ? listen : "http://" + listen);
+        }
+        all.computeIfAbsent("listeners", _ -> "http://127.0.0.1:" + freePort());
+        OAuthLocations.allow(new HashMap<>(all));
+        return all;
+    }
+
+    private static int freePort() {
+        return IntStream.range(PORT_DEFAULT, PORT_DEFAULT + PORTS_TRIED).filter(ConnectCommand::isFree).findFirst().orElse(PORT_DEFAULT);
+    }
+
+    private static boolean isFree(int port) {
+        try (var _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            return true;
+        } catch (IOException taken) {
+            return false;
+        }
+    }
+
+    private List<String> queryOptions() {
+        return List.of(
+                "--memory=" + queryMemory,
+                "--timeout=" + client.timeoutMs() / 1000,
+                queryFiles == null ? "--no-files" : "--files-in=" + queryFiles.toAbsolutePath().normalize());
+    }
+
+    private static void requireDirectory(String option, @Nullable Path directory) {
+        if (directory != null && !Files.isDirectory(directory)) {
+            throw CliException.usage(option + " must be a directory, but it is " + directory + '.');
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.cli.connector;
+
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.ResultCommand;
+import io.millrace.cli.output.JsonText;
+import io.millrace.protocol.connector.ConnectorList;
+import io.millrace.protocol.connector.ConnectorReport;
+import io.millrace.protocol.connector.ConnectorVerdict;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Base of the commands for connectors. */
+abstract class ConnectorSubcommand extends ResultCommand {
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    @Option(names = "--workers", paramLabel = "GROUP", order = SHARED_OPTION, description = "The group of workers, if there are several.")
+    @Nullable
+    String workers;
+
+    abstract void run(ConnectorClient connectors);
+
+    @Override
+    public Integer call() {
+        try (var connectors = new ConnectorClient(client, workers)) {
+            run(connectors);
+        }
+        return ExitCode.DONE;
+    }
+
+    /** The fields that all commands print for a connector. */
+    static Map<String, @Nullable Object> fields(ConnectorList.Row row) {
+        ConnectorReport.Connector connector = row.connector();
+        return JsonText.object(
+                "name", connector.name(),
+                "workers", row.workers(),
+                "type", connector.type(),
+                "state", row.verdict().state(),
+                "problem", nullIfEmpty(row.verdict().problem()),
+                "tasks", connector.tasks().size(),
+                "runningTasks", runningTasks(row),
+                "lag", lag(row),
+                "restarts", connector.history().restarts(),
+                "lastError", nullIfEmpty(connector.history().lastError()));
+    }
+
+    /** Without a worker, the last report says nothing about the present. */
+    static boolean isOutdated(ConnectorList.Row row) {
+        return row.verdict().state().equals(ConnectorVerdict.NO_WORKER);
+    }
+
+    static long runningTasks(ConnectorList.Row row) {
+        return isOutdated(row) ? 0 : row.connector().tasks().stream().filter(task -> task.hasWorker() && task.state().equals("RUNNING")).count();
+    }
+
+    static @Nullable Long lag(ConnectorList.Row row) {
+        return isOutdated(row) || row.connector().lag() == ConnectorReport.UNKNOWN ? null : row.connector().lag();
+    }
+
+    static @Nullable String nullIfEmpty(String text) {
+        return text.isEmpty() ? null : text;
+    }
+
+    final void printState(ConnectorList.Row row) {
+        printTextOrJson("Connector '" + row.connector().name() + "' is " + row.verdict().state() + ".\n", fields(row));
+    }
+}

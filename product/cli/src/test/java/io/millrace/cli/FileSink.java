@@ -1,0 +1,89 @@
+package io.millrace.cli;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.connect.connector.Task;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.sink.SinkConnector;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.SinkTask;
+
+/** A plug-in for tests, which appends values to a file. It fails while the file's directory is missing, and names its password then. */
+public final class FileSink extends SinkConnector {
+    private Map<String, String> settings = Map.of();
+
+    @Override
+    public String version() {
+        return "7";
+    }
+
+    @Override
+    public ConfigDef config() {
+        return new ConfigDef()
+                .define("file", ConfigDef.Type.STRING, ConfigDef.Importance.HIGH, "")
+                .define("pin", ConfigDef.Type.PASSWORD, "", ConfigDef.Importance.LOW, "")
+                .define("commits", ConfigDef.Type.BOOLEAN, true, ConfigDef.Importance.LOW, "");
+    }
+
+    @Override
+    public void start(Map<String, String> config) {
+        settings = config;
+    }
+
+    @Override
+    public Class<? extends Task> taskClass() {
+        return Appender.class;
+    }
+
+    @Override
+    public List<Map<String, String>> taskConfigs(int count) {
+        return Collections.nCopies(count, settings);
+    }
+
+    @Override
+    public void stop() {}
+
+    /** Writes each value with the password, which shows what the task has got. */
+    public static final class Appender extends SinkTask {
+        private Map<String, String> settings = Map.of();
+
+        @Override
+        public String version() {
+            return "7";
+        }
+
+        @Override
+        public void start(Map<String, String> config) {
+            settings = config;
+        }
+
+        @Override
+        public void put(Collection<SinkRecord> records) {
+            String pin = settings.getOrDefault("pin", "");
+            for (SinkRecord record : records) {
+                try {
+                    Files.writeString(Path.of(settings.getOrDefault("file", "")), record.value() + " " + pin + '\n', StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                } catch (IOException e) {
+                    throw new ConnectException("The target is down for " + pin, e);
+                }
+            }
+        }
+
+        @Override
+        public Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {
+            return "false".equals(settings.get("commits")) ? Map.of() : offsets;
+        }
+
+        @Override
+        public void stop() {}
+    }
+}

@@ -1,0 +1,153 @@
+package io.millrace.connect;
+
+import io.millrace.connect.guard.AccessFilter;
+import io.millrace.connect.guard.ClusterLogins;
+import io.millrace.connect.guard.ConnectorSecrets;
+import io.millrace.connect.guard.GuardedRestServer;
+import io.millrace.connect.guard.SecretFilter;
+import io.millrace.connect.plugin.PluginDirectory;
+import io.millrace.connect.query.QueryHost;
+import io.millrace.connect.relay.LocalApi;
+import io.millrace.connect.relay.RelayedRestClient;
+import io.millrace.connect.relay.WorkerCalls;
+import io.millrace.connect.relay.WorkerTopics;
+import io.millrace.connect.supervision.GroupObservations;
+import io.millrace.connect.supervision.Supervisor;
+import io.millrace.http.ProxySettings;
+import io.millrace.http.RequestGuard;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.connector.WorkerCall;
+import java.net.InetAddress;
+import java.net.URI;
+import java.net.UnknownHostException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.cli.ConnectDistributed;
+import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
+import org.apache.kafka.connect.runtime.Herder;
+import org.apache.kafka.connect.runtime.WorkerConfig;
+import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
+import org.apache.kafka.connect.runtime.isolation.Plugins;
+import org.apache.kafka.connect.runtime.rest.RestClient;
+import org.apache.kafka.connect.runtime.rest.RestServer;
+
+/** A started worker. */
+public final class RunningWorker implements AutoCloseable {
+    private final Deque<AutoCloseable> parts = new ArrayDeque<>();
+    private final String id;
+    private final String group;
+
+    /** Gives access to the factory of the herder, which takes the client for requests to other workers. */
+    private static final class Herders extends ConnectDistributed {
+        Herder create(DistributedConfig config, String id, Plugins plugins, RestServer server, RestClient client) {
+            var policy = plugins.newPlugin(
+                    config.getString(WorkerConfig.CONNECTOR_CLIENT_POLICY_CLASS_CONFIG), config, ConnectorClientConfigOverridePolicy.class);
+            return createHerder(config, id, plugins, policy, server, client);
+        }
+    }
+
+    /**
+     * Returns when the worker has joined its group.
+     *
+     * @param settings with a listener
+     * @throws KafkaException if the configuration is invalid, or the worker lacks its port or a permission
+     */
+    public RunningWorker(WorkerSettings settings, QueryHost queries) throws InterruptedException {
+        Map<String, String> properties = settings.complete(processName());
+        new PluginDirectory(settings.plugins()).addTo(properties);
+        var plugins = new Plugins(properties);
+        try (var _ = plugins.withClassLoader(plugins.delegatingLoader())) {
+            var config = new DistributedConfig(properties);
+            group = config.groupId();
+            Map<String, Object> connection = WorkerSettings.connection(config.originals());
+            queries.withConnection(connection).install();
+            id = start(settings, config, plugins, connection);
+        } catch (RuntimeException | InterruptedException e) {
+            close();
+            throw e;
+        }
+    }
+
+    private String start(WorkerSettings settings, DistributedConfig config, Plugins plugins, Map<String, Object> connection)
+            throws InterruptedException {
+        var admin = add(new ClusterAdmin(connection));
+        var topics = add(new WorkerTopics(admin, connection));
+        var calls = new WorkerCalls(topics);
+        RestClient client = settings.isOnLoopback() ? new RelayedRestClient(config, calls) : new RestClient(config);
+
+        var server = new GuardedRestServer(config, client);
+        parts.push(server::stop);
+        server.initializeServer();
+        URI url = server.advertisedUrl();
+        String workerId = WorkerCalls.workerId(url);
+        Herder herder = new Herders().create(config, workerId, plugins, server, client);
+        var secrets = add(new ConnectorSecrets(herder, config));
+        var secretFilter = new SecretFilter(herder, secrets);
+
+        add(calls);
+        var supervisor = new Supervisor(herder, config, url, new GroupObservations(admin, config.groupId()), secrets, topics);
+        var api = new LocalApi(herder, config, client, secretFilter);
+        calls.serve(workerId, call -> {
+            WorkerCall.Reply reply = api.answer(call);
+            supervisor.round(); // the caller may list the connectors next
+            return reply;
+        });
+        herder.start();
+        parts.push(herder::stop);
+        var guard = new RequestGuard(
+                Objects.toString(url.getHost(), ""), settings.hasOnlyTls(), new ProxySettings(null, settings.hasLogins() || settings.insecure()));
+        var logins = new ClusterLogins(connection, settings.hasLogins(), settings.insecure());
+        server.open(herder, List.of(new AccessFilter(guard, logins, settings.signsInternalRequests()), secretFilter));
+        awaitGroup(herder);
+        add(supervisor).start();
+        return workerId;
+    }
+
+    /** The herder answers its first request when it has an assignment. */
+    private static void awaitGroup(Herder herder) throws InterruptedException {
+        var joined = new CountDownLatch(1);
+        herder.healthCheck((_, _) -> joined.countDown());
+        joined.await();
+    }
+
+    /** Machines can have the same name, and the loopback address tells no workers apart. */
+    private static String processName() {
+        String host;
+        try {
+            host = InetAddress.getLocalHost().getHostName();
+        } catch (UnknownHostException unresolved) {
+            host = "worker";
+        }
+        String label = host.replaceFirst("\\..*", "").replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("^-", "");
+        return (label.isEmpty() ? "worker" : label) + '-' + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt(), 6);
+    }
+
+    private <T extends AutoCloseable> T add(T part) {
+        parts.push(part);
+        return part;
+    }
+
+    /** The {@code worker_id} in the REST API. */
+    public String id() {
+        return id;
+    }
+
+    public String group() {
+        return group;
+    }
+
+    /** Stops the tasks, and leaves the group. */
+    @Override
+    public void close() {
+        while (!parts.isEmpty()) {
+            Utils.closeQuietly(parts.pop(), "a part of the worker");
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** Installs the plug-ins of Kafka Connect. */
+@NullMarked
+package io.millrace.connect.plugin;
+
+import org.jspecify.annotations.NullMarked;

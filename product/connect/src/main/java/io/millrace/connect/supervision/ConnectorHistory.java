@@ -1,0 +1,88 @@
+package io.millrace.connect.supervision;
+
+import io.millrace.protocol.connector.ConnectorReport;
+import io.millrace.protocol.connector.ConnectorReport.Part;
+import io.millrace.protocol.connector.ConnectorVerdict;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.apache.kafka.common.TopicPartition;
+
+/** Follows one connector with one configuration, and decides when to restart it. Pure: times come from a monotonic clock. For one thread. */
+final class ConnectorHistory {
+    private static final long BACKOFF_MS_MIN = 2_000;
+    private static final long BACKOFF_MS_MAX = 60_000;
+
+    /** After this time without a failure, the back-off starts again. */
+    private static final long RECOVERED_MS = 300_000;
+
+    /** @param sinceMs when records were first seen to wait at this offset */
+    private record Waiting(long offset, long sinceMs) {}
+
+    private final OptionalLong configuredMs;
+    private final Map<TopicPartition, Waiting> waiting = new HashMap<>();
+    private List<Part> parts = List.of();
+    private long changedMs;
+    private OptionalLong failedMs = OptionalLong.empty();
+    private OptionalLong restartMs = OptionalLong.empty();
+    private long backoffMs = BACKOFF_MS_MIN;
+    private int restarts;
+    private String lastError = "";
+
+    /** @param configuredMs empty if the connector had its configuration before this worker became the leader */
+    ConnectorHistory(OptionalLong configuredMs) {
+        this.configuredMs = configuredMs;
+    }
+
+    /**
+     * Returns true if the failed parts are to be restarted now.
+     *
+     * @param backlog the committed offsets of the partitions in which records wait
+     */
+    boolean observe(long nowMs, List<Part> now, Map<TopicPartition, Long> backlog) {
+        if (!now.equals(parts)) {
+            parts = now;
+            changedMs = nowMs;
+        }
+        Map<TopicPartition, Long> due = now.stream().anyMatch(Part::rests) ? Map.of() : backlog;
+        waiting.entrySet().removeIf(each -> !Objects.equals(due.get(each.getKey()), each.getValue().offset()));
+        due.forEach((partition, offset) -> waiting.putIfAbsent(partition, new Waiting(offset, nowMs)));
+
+        Optional<Part> failed = now.stream().filter(Part::hasFailed).findFirst();
+        if (failed.isEmpty() || (configuredMs.isPresent() && age(configuredMs, nowMs) < ConnectorVerdict.RECONFIGURATION_MS)) {
+            restartMs = OptionalLong.empty();
+            return false;
+        }
+        if (age(failedMs, nowMs) > RECOVERED_MS) {
+            backoffMs = BACKOFF_MS_MIN;
+        }
+        failedMs = OptionalLong.of(nowMs);
+        lastError = failed.get().error();
+        return isRestartDue(nowMs);
+    }
+
+    private boolean isRestartDue(long nowMs) {
+        if (restartMs.isEmpty()) {
+            restartMs = OptionalLong.of(nowMs + backoffMs);
+        }
+        if (nowMs < restartMs.getAsLong()) {
+            return false;
+        }
+        restartMs = OptionalLong.empty();
+        backoffMs = Math.min(BACKOFF_MS_MAX, 2 * backoffMs);
+        restarts++;
+        return true;
+    }
+
+    ConnectorReport.History at(long nowMs) {
+        long stalledMs = waiting.values().stream().mapToLong(each -> nowMs - each.sinceMs()).max().orElse(0);
+        return new ConnectorReport.History(age(configuredMs, nowMs), nowMs - changedMs, stalledMs, age(failedMs, nowMs), restarts, lastError);
+    }
+
+    private static long age(OptionalLong timeMs, long nowMs) {
+        return timeMs.isPresent() ? nowMs - timeMs.getAsLong() : ConnectorReport.UNKNOWN;
+    }
+}

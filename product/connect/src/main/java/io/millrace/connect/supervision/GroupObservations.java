@@ -1,0 +1,95 @@
+package io.millrace.connect.supervision;
+
+import io.millrace.broker.activity.ActivityQuery;
+import io.millrace.broker.activity.ActivityRows.LagRow;
+import io.millrace.broker.activity.ReportOperation;
+import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.connector.ConnectorReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Asks the brokers which workers are in the group, and how far connectors have read. Keeps the last answers. Safe for any thread. */
+public final class GroupObservations {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupObservations.class);
+
+    /** A worker without a {@code client.id} has this before its id. */
+    private static final String CLIENT_ID_PREFIX = "connect-";
+
+    private final ClusterAdmin admin;
+    private final String workerGroup;
+    private final Map<String, Progress> progress = new ConcurrentHashMap<>();
+
+    /** Empty if they are not known. */
+    private volatile Set<String> workers = Set.of();
+
+    /** @param backlog the committed offsets of the partitions in which records wait */
+    record Progress(long lag, Map<TopicPartition, Long> backlog) {
+        static final Progress UNKNOWN = new Progress(ConnectorReport.UNKNOWN, Map.of());
+    }
+
+    /** @param topics those that the connector reads. A group keeps the offsets of topics that it has read before */
+    record Reader(String group, Predicate<String> topics) {}
+
+    public GroupObservations(ClusterAdmin admin, String workerGroup) {
+        this.admin = admin;
+        this.workerGroup = workerGroup;
+    }
+
+    boolean mayBeMember(String worker) {
+        Set<String> known = workers;
+        return known.isEmpty() || known.contains(worker);
+    }
+
+    Progress of(String group) {
+        return progress.getOrDefault(group, Progress.UNKNOWN);
+    }
+
+    /** Blocks. */
+    void refresh(List<Reader> readers) {
+        workers = readWorkers();
+        progress.keySet().retainAll(readers.stream().map(Reader::group).collect(Collectors.toSet()));
+        readers.forEach(reader -> progress.put(reader.group(), read(reader)));
+    }
+
+    private Set<String> readWorkers() {
+        try {
+            List<String> clients = AdminResponses.await(admin.describeClassicGroups(List.of(workerGroup)).describedGroups().get(workerGroup))
+                    .members().stream().map(MemberDescription::clientId).toList();
+            return clients.stream().allMatch(id -> id.matches(CLIENT_ID_PREFIX + ".*:\\d+"))
+                    ? clients.stream().map(id -> id.substring(CLIENT_ID_PREFIX.length())).collect(Collectors.toSet())
+                    : Set.of();
+        } catch (KafkaException e) {
+            LOG.debug("Cannot list the workers", e);
+            return Set.of();
+        }
+    }
+
+    /** The brokers' lag leaves out transaction markers and aborted records, which a comparison of offsets would count for ever. */
+    private Progress read(Reader reader) {
+        try {
+            List<LagRow> rows = ReportOperation.find(admin, ActivityQuery.Subject.LAG, reader.group(), LagRow.class).stream()
+                    .flatMap(report -> report.rows().stream())
+                    .filter(row -> reader.topics().test(row.topic()))
+                    .toList();
+            boolean isKnown = !rows.isEmpty() && rows.stream().allMatch(row -> row.lag() >= 0);
+            return new Progress(
+                    isKnown ? rows.stream().mapToLong(LagRow::lag).sum() : ConnectorReport.UNKNOWN,
+                    rows.stream()
+                            .filter(row -> row.lag() > 0 || row.isLeftOut())
+                            .collect(Collectors.toMap(row -> new TopicPartition(row.topic(), row.partition()), LagRow::committedOffset, Math::max)));
+        } catch (KafkaException e) {
+            LOG.debug("Cannot read the lag of {}", reader.group(), e);
+            return Progress.UNKNOWN;
+        }
+    }
+}

@@ -1,0 +1,209 @@
+package io.millrace.connect.supervision;
+
+import io.millrace.connect.guard.ConnectorSecrets;
+import io.millrace.connect.guard.SecretMask;
+import io.millrace.connect.relay.WorkerCalls;
+import io.millrace.connect.relay.WorkerTopics;
+import io.millrace.protocol.connector.ConnectorReport;
+import io.millrace.protocol.connector.ConnectorReport.Connector;
+import io.millrace.protocol.connector.ConnectorReport.Part;
+import io.millrace.protocol.connector.ConnectorVerdict;
+import io.millrace.protocol.connector.SubmittedQuery;
+import io.millrace.system.UntrustedText;
+import java.net.URI;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.metrics.KafkaMetric;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.connect.runtime.AbstractStatus;
+import org.apache.kafka.connect.runtime.Herder;
+import org.apache.kafka.connect.runtime.RestartRequest;
+import org.apache.kafka.connect.runtime.WorkerConfig;
+import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
+import org.apache.kafka.connect.sink.SinkTask;
+import org.apache.kafka.connect.storage.StatusBackingStore;
+import org.apache.kafka.connect.util.SinkUtils;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks at all connectors once a second while this worker leads its group. Safe for any thread. */
+public final class Supervisor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+    private static final long ROUND_MS = 1_000;
+    private static final long REPORT_MS = 5_000;
+    private static final long LAG_MS = 3_000;
+
+    private record Followed(Map<String, String> config, SecretMask mask, ConnectorHistory history) {}
+
+    private final Herder herder;
+    private final WorkerConfig config;
+    private final URI url;
+    private final GroupObservations groups;
+    private final ConnectorSecrets secrets;
+    private final WorkerTopics topics;
+    private final ScheduledExecutorService timer =
+            Executors.newScheduledThreadPool(2, Thread.ofPlatform().daemon().name("supervisor-", 0).factory());
+    private volatile List<GroupObservations.Reader> readers = List.of();
+
+    /** This and the following fields are guarded by this object. */
+    private final Map<String, Followed> followed = new HashMap<>();
+
+    private boolean leads;
+    private List<?> reported = List.of();
+    private long reportedMs;
+
+    /** @param url that this worker advertises */
+    public Supervisor(Herder herder, WorkerConfig config, URI url, GroupObservations groups, ConnectorSecrets secrets, WorkerTopics topics) {
+        this.herder = herder;
+        this.config = config;
+        this.url = url;
+        this.groups = groups;
+        this.secrets = secrets;
+        this.topics = topics;
+    }
+
+    /** The first round is over when this returns. */
+    public void start() {
+        round();
+        var _ = timer.scheduleWithFixedDelay(this::round, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::observeGroups, 0, LAG_MS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Has its own thread, so that a broker that hangs delays no report. */
+    private void observeGroups() {
+        try {
+            if (isLeader()) {
+                groups.refresh(readers);
+            }
+        } catch (RuntimeException e) {
+            LOG.warn("Cannot read the lag of the connectors, and will try again", e);
+        }
+    }
+
+    public synchronized void round() {
+        try {
+            if (isLeader()) {
+                superviseAll(TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+            } else {
+                leads = false;
+                followed.clear();
+            }
+        } catch (RuntimeException e) {
+            if (!timer.isShutdown()) {
+                LOG.warn("Cannot report the connectors, and will try again: {}", e.toString());
+            }
+        }
+    }
+
+    private boolean isLeader() {
+        Metrics metrics = herder.connectMetrics().metrics();
+        KafkaMetric leader = metrics.metric(metrics.metricName("leader-name", "connect-worker-rebalance-metrics"));
+        return leader != null && url.toString().equals(leader.metricValue());
+    }
+
+    private void superviseAll(long nowMs) {
+        List<Connector> connectors = new ArrayList<>();
+        List<GroupObservations.Reader> reading = new ArrayList<>();
+        Set<String> names = new TreeSet<>(herder.connectors());
+        followed.keySet().retainAll(names);
+        for (String name : names) {
+            ConnectorInfo info = herder.connectorInfo(name);
+            if (info != null) {
+                Connector connector = supervise(info, nowMs);
+                connectors.add(connector);
+                if (!connector.consumerGroup().isEmpty()) {
+                    reading.add(new GroupObservations.Reader(connector.consumerGroup(), topicsOf(connector.config())));
+                }
+            }
+        }
+        readers = reading;
+        List<?> summary = connectors.stream()
+                .map(each -> List.of(each.name(), each.config(), each.parts().toList(), each.lag(), ConnectorVerdict.of(each, 0).state()))
+                .toList();
+        boolean isDue = !leads || !summary.equals(reported) || nowMs - reportedMs >= REPORT_MS;
+        leads = true;
+        if (isDue) {
+            topics.report(config.groupId(), new ConnectorReport(WorkerCalls.workerId(url), connectors));
+            reported = summary;
+            reportedMs = nowMs;
+        }
+    }
+
+    private Connector supervise(ConnectorInfo info, long nowMs) {
+        String name = info.name();
+        Map<String, String> settings = ConnectorSecrets.configOf(info);
+        Followed known = followed.get(name);
+        if (known == null || !known.config().equals(settings)) {
+            known = new Followed(settings, secrets.mask(settings), new ConnectorHistory(leads ? OptionalLong.of(nowMs) : OptionalLong.empty()));
+            followed.put(name, known);
+        }
+        SecretMask mask = known.mask();
+        StatusBackingStore statuses = herder.statusBackingStore();
+        Part instance = part(0, statuses.get(name), mask);
+        List<Part> tasks = info.tasks().stream().map(task -> part(task.task(), statuses.get(task), mask)).toList();
+        String type = SubmittedQuery.isQuery(settings) ? SubmittedQuery.TYPE : info.type().toString();
+        String group = consumerGroup(name, type, settings);
+        GroupObservations.Progress progress = groups.of(group);
+        if (known.history().observe(nowMs, Stream.concat(Stream.of(instance), tasks.stream()).toList(), progress.backlog())) {
+            restart(name);
+        }
+        Map<String, String> shown = new TreeMap<>(settings);
+        shown.replaceAll(mask::hide);
+        return new Connector(name, type, shown, instance, tasks, group, progress.lag(), known.history().at(nowMs));
+    }
+
+    private Part part(int id, @Nullable AbstractStatus<?> status, SecretMask mask) {
+        if (status == null) {
+            return new Part(id, "UNASSIGNED", "", false, "");
+        }
+        String error = ErrorSummary.of(mask.scrub(Objects.toString(status.trace(), "")));
+        return new Part(id, status.state().name(), status.workerId(), groups.mayBeMember(status.workerId()), error);
+    }
+
+    private String consumerGroup(String name, String type, Map<String, String> settings) {
+        return switch (type) {
+            case SubmittedQuery.TYPE -> settings.getOrDefault(SubmittedQuery.GROUP, "");
+            case "sink" -> settings.getOrDefault(
+                    "consumer.override.group.id",
+                    Objects.toString(config.originals().get("consumer.group.id"), SinkUtils.consumerGroupId(name)));
+            default -> "";
+        };
+    }
+
+    private static Predicate<String> topicsOf(Map<String, String> settings) {
+        String list = settings.getOrDefault(SinkTask.TOPICS_CONFIG, "");
+        if (!list.isBlank()) {
+            return Stream.of(list.split(",", -1)).map(String::strip).collect(Collectors.toSet())::contains;
+        }
+        String regex = settings.getOrDefault(SinkTask.TOPICS_REGEX_CONFIG, "");
+        return topic -> regex.isBlank() || topic.matches(regex);
+    }
+
+    private void restart(String name) {
+        LOG.info("Restarting the failed parts of the connector {}", UntrustedText.oneLine(name));
+        herder.restartConnectorAndTasks(new RestartRequest(name, true, true), (failure, _) -> {
+            if (failure != null) {
+                LOG.warn("Cannot restart {}, and will try again: {}", UntrustedText.oneLine(name), failure.toString());
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
+    }
+}

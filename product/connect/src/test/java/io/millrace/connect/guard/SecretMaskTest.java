@@ -1,0 +1,40 @@
+package io.millrace.connect.guard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SecretMaskTest {
+    private static SecretMask mask(Map<String, String> config) {
+        return new SecretMask(Set.of("pin"), () -> SecretMask.valuesIn(config, Set.of("pin")));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            pin                               | 1234                              | [hidden]
+            database.password                 | hunter2                           | [hidden]
+            aws.secret.access.key             | abc                               | [hidden]
+            producer.override.sasl.jaas.config | Module required password="x";    | [hidden]
+            database.password                 | ${env:CONNECT_SECRET_DB}          | ${env:CONNECT_SECRET_DB}
+            database.password                 | x${env:CONNECT_SECRET_DB}         | [hidden]
+            connection.uri                    | mongodb://ann:p@ss@db:27017/shop  | mongodb://ann:[hidden]@db:27017/shop
+            connection.url                    | jdbc:x://db:1;Password={a;b};a=b  | jdbc:x://db:1;Password=[hidden];a=b
+            connection.url                    | jdbc:x://db?password=${env:A}&a=b | jdbc:x://db?password=${env:A}&a=b
+            key.converter                     | Json                              | Json
+            oauth.token.endpoint.url          | https://id:8443/a@b               | https://id:8443/a@b
+            """)
+    void hidesSecretsButNoReferences(String key, String value, String shown) {
+        assertThat(mask(Map.of()).hide(key, value)).isEqualTo(shown);
+    }
+
+    @Test
+    void removesTheSecretsOfAConfigurationFromMessages() {
+        SecretMask mask = mask(Map.of("pin", "1234", "url", "x://ann:123456@db", "user", "anna"));
+
+        assertThat(mask.scrub("anna has used 123456 and 1234")).isEqualTo("anna has used [hidden] and [hidden]");
+    }
+}

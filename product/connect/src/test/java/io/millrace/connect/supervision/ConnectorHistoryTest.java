@@ -1,0 +1,101 @@
+package io.millrace.connect.supervision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.connector.ConnectorReport;
+import io.millrace.protocol.connector.ConnectorReport.Part;
+import io.millrace.protocol.connector.ConnectorVerdict;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.LongStream;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+/** Checks the history together with the verdict that follows from it. */
+class ConnectorHistoryTest {
+    private static final Part RUNNING = new Part(0, "RUNNING", "a:1", true, "");
+    private static final Part FAILED = new Part(0, "FAILED", "a:1", true, "Connection refused");
+    private static final Part PAUSED = new Part(0, "PAUSED", "a:1", true, "");
+    private static final TopicPartition FIRST = new TopicPartition("t", 0);
+    private static final TopicPartition SECOND = new TopicPartition("t", 1);
+
+    private ConnectorHistory history = new ConnectorHistory(OptionalLong.empty());
+
+    private ConnectorVerdict verdict(long seconds, long reportAgeMs, Map<TopicPartition, Long> backlog, Part... parts) {
+        List<Part> all = List.of(parts);
+        history.observe(seconds * 1000, all, backlog);
+        return ConnectorVerdict.of(
+                new ConnectorReport.Connector("c", "sink", Map.of(), parts[0], all.subList(1, all.size()), "g", 0, history.at(seconds * 1000)), reportAgeMs);
+    }
+
+    private String state(long seconds, Part... parts) {
+        return verdict(seconds, 0, Map.of(), parts).state();
+    }
+
+    private String state(long seconds, Map<TopicPartition, Long> backlog) {
+        return verdict(seconds, 0, backlog, RUNNING, RUNNING).state();
+    }
+
+    private List<Long> restartSeconds(long from, long to) {
+        return LongStream.range(from, to).filter(second -> history.observe(second * 1000, List.of(RUNNING, FAILED), Map.of())).boxed().toList();
+    }
+
+    @Test
+    void doublesThePauseBetweenRestartsUpToAMinuteAndForgetsOldFailures() {
+        assertThat(restartSeconds(0, 200)).containsExactly(2L, 7L, 16L, 33L, 66L, 127L, 188L);
+        state(200, RUNNING, RUNNING);
+        assertThat(restartSeconds(600, 604)).containsExactly(602L);
+    }
+
+    @Test
+    void staysFailedBetweenTheCrashesOfATask() {
+        assertThat(state(0, RUNNING, FAILED)).isEqualTo("failed");
+        assertThat(verdict(29, 0, Map.of(), RUNNING, RUNNING).problem()).isEqualTo("Connection refused");
+        assertThat(state(30, RUNNING, RUNNING)).isEqualTo("running");
+    }
+
+    @Test
+    void ignoresTheFailureOfAnEarlierConfiguration() {
+        history = new ConnectorHistory(OptionalLong.of(0));
+
+        assertThat(state(1, RUNNING, FAILED)).isEqualTo("starting");
+        assertThat(state(3, RUNNING, RUNNING)).isEqualTo("running");
+    }
+
+    @Test
+    void reportsMissingTasksAndWorkersAfterTheTimeToStart() {
+        var orphan = new Part(0, "RUNNING", "gone:1", false, "");
+
+        assertThat(List.of(state(0, RUNNING), state(30, RUNNING))).containsExactly("starting", "no tasks");
+        assertThat(List.of(state(40, RUNNING, orphan), state(70, RUNNING, orphan))).containsExactly("starting", "no worker");
+        assertThat(verdict(80, 30_001, Map.of(), RUNNING, RUNNING).state()).isEqualTo("no worker");
+        assertThat(verdict(90, 30_001, Map.of(), PAUSED, PAUSED).hasProblem()).isFalse();
+    }
+
+    @Test
+    void findsOneStalledPartitionBesideOneThatAdvances() {
+        state(0, Map.of());
+        assertThat(state(1_000, Map.of(FIRST, 5L, SECOND, 5L))).isEqualTo("running");
+        assertThat(state(1_121, Map.of(FIRST, 9L, SECOND, 5L))).isEqualTo("stalled");
+        assertThat(state(1_122, Map.of(FIRST, 9L, SECOND, 6L))).isEqualTo("running");
+    }
+
+    @Test
+    void doesNotCountAPauseAsAStall() {
+        assertThat(verdict(0, 0, Map.of(FIRST, 5L), PAUSED, PAUSED).state()).isEqualTo("paused");
+        assertThat(state(1_000, Map.of(FIRST, 5L))).isEqualTo("running");
+    }
+
+    @Test
+    void summarizesATraceByItsInnerCauses() {
+        assertThat(ErrorSummary.of("""
+                org.apache.kafka.connect.errors.ConnectException: Exiting WorkerSinkTask
+                \tat a.B.c(B.java:1)
+                Caused by: org.postgresql.util.PSQLException: Cannot reach db:5432.
+                  Hint: start it
+                \t... 3 more
+                Caused by: java.net.ConnectException: Connection refused
+                """)).isEqualTo("Cannot reach db:5432. Hint: start it Cause: Connection refused");
+    }
+}

@@ -1,0 +1,49 @@
+import { get, post } from './api.js';
+import { h, button, card, heading, link, note, problem, report, tag } from './dom.js';
+import { duration, number } from './format.js';
+import { ask, searchBox } from './forms.js';
+import { live } from './live.js';
+import { mayOnCluster } from './session.js';
+
+/** Without a worker, the last report says nothing about the present. @param {ConnectorRow} row */
+const isOutdated = row => row.verdict.state === 'no worker';
+
+/** @param {ConnectorRow} row */
+const runningTasks = row => isOutdated(row) ? 0 : row.connector.tasks.filter(task => task.hasWorker && task.state === 'RUNNING').length;
+
+/** @param {ConnectorRow} row */
+const lastError = ({ connector: { history } }) => history.lastError ? `${duration(history.failedMs)} ago: ${history.lastError}` : '–';
+
+/** @param {ConnectorRow} row @param {'Pause' | 'Resume' | 'Restart'} label @param {PlainChange} change @param {string} effect */
+const control = (row, label, change, effect) => button(label, () => ask(`${label} connector ${row.connector.name}`, h('p', {}, effect), label,
+  () => post(change, { workers: row.workers, name: row.connector.name })), 'small');
+
+/** @param {ConnectorRow} row */
+const controls = row => h('div', { class: 'row' }, ['paused', 'stopped'].includes(row.verdict.state)
+  ? control(row, 'Resume', 'resume-connector', 'It continues at its offsets.')
+  : [control(row, 'Pause', 'pause-connector', 'It keeps its offsets. Retention can delete the records that wait meanwhile.'),
+    control(row, 'Restart', 'restart-connector', 'The connector and all its tasks start again from their offsets.')]);
+
+/** @param {Page} page @returns {Content} */
+export function connectors(page) {
+  const search = searchBox('Part of the name');
+  return [heading('Connectors', search), live(page, async () => {
+    const found = await get('connectors', { search: search.value });
+    const hasSeveralGroups = new Set(found.rows.map(row => row.workers)).size > 1;
+    return [
+      found.rows.filter(row => row.verdict.problem).slice(0, 10).map(({ connector, verdict }) =>
+        problem({ level: 'error', title: `${connector.name}: ${verdict.problem}`, action: verdict.action })),
+      card('', report(found, {
+        Connector: row => [row.connector.name, hasSeveralGroups && ` (${row.workers})`],
+        Type: row => row.connector.type,
+        State: ({ verdict }) => tag(verdict.state, verdict.problem ? 'error' : verdict.state === 'running' ? '' : 'warning'),
+        '#Tasks': row => `${runningTasks(row)} of ${row.connector.tasks.length}`,
+        '#Lag in records': row => number(isOutdated(row) || row.connector.lag < 0 ? null : row.connector.lag),
+        Group: ({ connector }) => connector.consumerGroup ? link('group', connector.consumerGroup) : '–',
+        'Last error': lastError,
+        ...mayOnCluster('ALTER') && { Actions: controls },
+      }, search.value ? 'No connector has this in its name.' : 'There are no connectors. Create one with: millrace connector create FILE')),
+      found.activeWorkers.length === 0 && note('No worker is running. Start one with: millrace connect'),
+    ];
+  })];
+}

@@ -1,0 +1,43 @@
+package io.millrace.monitoring.metrics;
+
+import io.millrace.broker.connector.ConnectorReports;
+import io.millrace.protocol.connector.ConnectorList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+
+/** The states of the connectors. Only the broker that leads the topic with their reports exports them. */
+final class ConnectorMetrics implements MetricsSource {
+    private static final int CONNECTORS_MAX = 1_000;
+
+    private final ConnectorReports reports;
+    private final int brokerId;
+    private final BackgroundValue<ConnectorList> value;
+
+    ConnectorMetrics(ConnectorReports reports, int brokerId) {
+        this.reports = reports;
+        this.brokerId = brokerId;
+        this.value = new BackgroundValue<>(
+                "connectors",
+                reports::list,
+                task -> Thread.ofPlatform().daemon().name("connector-reports").start(task),
+                () -> TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
+    @Override
+    public void addTo(MetricFamilies metrics) {
+        List<ConnectorList.Row> rows = !reports.isLedBy(brokerId)
+                ? List.of()
+                : value.get().stream()
+                        .flatMap(result -> result.value().rows().stream())
+                        .sorted(Comparator.comparing(row -> !row.verdict().hasProblem()))
+                        .limit(CONNECTORS_MAX)
+                        .toList();
+        metrics.gauge("millrace_connector_state", "1 for the present state of a connector.");
+        rows.forEach(row -> metrics.sample(
+                1, "workers", row.workers(), "connector", row.connector().name(), "state", row.verdict().state()));
+        metrics.gauge("millrace_connector_problem", "1 if a connector has failed, has no tasks or no worker, or is stalled.");
+        rows.forEach(row -> metrics.sample(
+                row.verdict().hasProblem() ? 1 : 0, "workers", row.workers(), "connector", row.connector().name()));
+    }
+}

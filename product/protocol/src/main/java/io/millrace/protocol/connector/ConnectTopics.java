@@ -1,0 +1,22 @@
+package io.millrace.protocol.connector;
+
+import org.apache.kafka.common.TopicPartition;
+
+/** Names the topics of Kafka Connect. */
+public final class ConnectTopics {
+    /** Only an ACL that starts with this text gives access to these topics: they have passwords, and a writer can make workers run code. */
+    public static final String PREFIX = "__millrace_connect_";
+
+    /** Compacted, with one partition. The key is the group of workers, and the value its {@link ConnectorReport}. */
+    public static final TopicPartition REPORTS = new TopicPartition(PREFIX + "reports", 0);
+
+    /** Has one partition with {@link WorkerCall}s and their replies. */
+    public static final TopicPartition CALLS = new TopicPartition(PREFIX + "calls", 0);
+
+    private ConnectTopics() {}
+
+    /** Whether the records of a topic describe running workers, so that they mean nothing in another cluster or at a later time. */
+    public static boolean isTransient(String topic) {
+        return topic.equals(REPORTS.topic()) || topic.equals(CALLS.topic());
+    }
+}

@@ -1,0 +1,30 @@
+package io.millrace.protocol.connector;
+
+import io.millrace.protocol.operation.OperationClient;
+import io.millrace.protocol.operation.OperationType;
+import java.util.List;
+
+/**
+ * All connectors of the cluster, ordered by group of workers and name.
+ *
+ * @param activeWorkers the groups of workers that have reported lately
+ */
+public record ConnectorList(List<Row> rows, List<String> activeWorkers) {
+    public static final OperationType<OperationType.Empty, ConnectorList> TYPE =
+            OperationType.json("DescribeConnectors", OperationType.Empty.class, ConnectorList.class);
+
+    /**
+     * @param workers the group of workers
+     * @param connector without its configuration, if the user may not read that of the cluster
+     */
+    public record Row(String workers, ConnectorReport.Connector connector, ConnectorVerdict verdict) {}
+
+    /** Empty if the broker does not know the operation. */
+    public static List<Row> find(OperationClient operations) {
+        return operations.find(TYPE, new OperationType.Empty()).map(ConnectorList::rows).orElse(List.of());
+    }
+
+    public static ConnectorList of(OperationClient operations) {
+        return operations.call(TYPE, new OperationType.Empty());
+    }
+}

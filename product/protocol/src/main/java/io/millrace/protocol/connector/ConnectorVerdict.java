@@ -1,0 +1,124 @@
+package io.millrace.protocol.connector;
+
+import io.millrace.protocol.connector.ConnectorReport.Connector;
+import io.millrace.protocol.connector.ConnectorReport.History;
+import io.millrace.protocol.connector.ConnectorReport.Part;
+import io.millrace.system.Amounts;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The one state of a connector, for commands, {@code doctor}, the console and metrics. Kafka Connect has a state for each part, which also stays
+ * {@code RUNNING} without a worker or without progress. Pure.
+ *
+ * @param problem a sentence; empty if the connector needs no attention
+ * @param action the next step for a problem
+ */
+public record ConnectorVerdict(String state, String problem, String action) {
+    public static final String STARTING = "starting";
+    public static final String RUNNING = "running";
+    public static final String PAUSED = "paused";
+    public static final String STOPPED = "stopped";
+    public static final String FAILED = "failed";
+    public static final String NO_TASKS = "no tasks";
+    public static final String NO_WORKER = "no worker";
+    public static final String STALLED = "stalled";
+
+    /** The key in a connector's configuration for the time that records may wait without a commit. */
+    public static final String STALL_KEY = "millrace.stall.ms";
+
+    public static final long STALL_MS_DEFAULT = 120_000;
+
+    /** Workers whose last report is older count as gone. */
+    public static final long REPORT_AGE_MS_MAX = 30_000;
+
+    /** For this time after a change of the configuration, the states of the parts may be those from before it. */
+    public static final long RECONFIGURATION_MS = 3_000;
+
+    /** The time that parts get to find a worker, and for which a restarted part has to run before it counts as running. */
+    static final long SETTLE_MS = 30_000;
+
+    public boolean hasProblem() {
+        return !problem.isEmpty();
+    }
+
+    public static ConnectorVerdict of(Connector connector, long reportAgeMs) {
+        History history = connector.history();
+        if (reportAgeMs > REPORT_AGE_MS_MAX) {
+            return connector.parts().allMatch(Part::rests)
+                    ? resting(connector)
+                    : new ConnectorVerdict(
+                            NO_WORKER,
+                            "No worker has reported for " + Amounts.duration(reportAgeMs) + '.',
+                            "Start one with 'millrace connect', or read the log of the workers.");
+        }
+        if (isWithin(history.configuredMs(), RECONFIGURATION_MS)) {
+            return fine(STARTING);
+        }
+        Optional<Part> failed = connector.parts().filter(Part::hasFailed).findFirst();
+        if (failed.isPresent()) {
+            return failed(failed.get().error());
+        }
+        if (connector.parts().allMatch(Part::rests)) {
+            return resting(connector);
+        }
+        return isWithin(history.failedMs(), SETTLE_MS) ? failed(history.lastError()) : ofActive(connector);
+    }
+
+    private static ConnectorVerdict ofActive(Connector connector) {
+        History history = connector.history();
+        boolean isAssigned =
+                connector.parts().allMatch(part -> part.hasWorker() && part.state().equals("RUNNING"));
+        if (history.stalledMs() > stallMsMax(connector.config()) && !connector.tasks().isEmpty()) {
+            return new ConnectorVerdict(
+                    STALLED,
+                    "Records have waited for " + Amounts.duration(history.stalledMs()) + " without a commit.",
+                    "Check the system that it writes to, and the log of the worker. If it commits so rarely, raise "
+                            + STALL_KEY + " in its configuration.");
+        }
+        if (isAssigned && !connector.tasks().isEmpty()) {
+            return fine(RUNNING);
+        }
+        if (history.unchangedMs() < SETTLE_MS) {
+            return fine(STARTING);
+        }
+        return isAssigned
+                ? new ConnectorVerdict(
+                        NO_TASKS,
+                        "It has no tasks.",
+                        "Check that its configuration selects something to copy, and read the log of the worker.")
+                : new ConnectorVerdict(
+                        NO_WORKER,
+                        "A part of it has not run for " + Amounts.duration(history.unchangedMs()) + '.',
+                        "Read the log of the workers. The tasks of a lost worker wait for scheduled.rebalance.max.delay.ms.");
+    }
+
+    /** Workers refuse a value that is no number. */
+    private static long stallMsMax(Map<String, String> config) {
+        String value = config.getOrDefault(STALL_KEY, "");
+        return isStallTime(value) ? Long.parseLong(value) : STALL_MS_DEFAULT;
+    }
+
+    public static boolean isStallTime(String value) {
+        return value.matches("\\d{1,18}");
+    }
+
+    private static boolean isWithin(long ageMs, long limitMs) {
+        return ageMs != ConnectorReport.UNKNOWN && ageMs < limitMs;
+    }
+
+    private static ConnectorVerdict resting(Connector connector) {
+        return fine(connector.instance().state().equals("STOPPED") ? STOPPED : PAUSED);
+    }
+
+    private static ConnectorVerdict failed(String error) {
+        return new ConnectorVerdict(
+                FAILED,
+                error.isEmpty() ? "It has failed without a message." : error,
+                "Repair the cause. The workers restart it at least once a minute.");
+    }
+
+    private static ConnectorVerdict fine(String state) {
+        return new ConnectorVerdict(state, "", "");
+    }
+}

@@ -14,7 +14,7 @@
   <description>The worker that runs connectors and submitted queries, on Kafka Connect.</description>
 
   <properties>
-    <!-- It runs on the newer runtime, as any plug-in does. -->
+    <!-- It runs on the newer runtime with the help of AppInfoParser in this module. -->
     <mirror.version>4.3.1</mirror.version>
     <!-- the versions that connect-runtime uses -->
     <jersey.version>3.1.10</jersey.version>

@@ -36,7 +36,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LayersTest {
     private static final int MAX_CLASSES_IN_PACKAGE = 30;
     private static final Pattern IMPORT = Pattern.compile("import (?:static )?io\\.millrace\\.(\\w+)");
-    private static final Pattern MAIN_DEPENDENCY = Pattern.compile("millrace-(\\w+)</artifactId>\\s*(?:<scope>provided</scope>\\s*)?</dependency>");
+    private static final Pattern MAIN_DEPENDENCY =
+            Pattern.compile("millrace-(\\w+)</artifactId>\\s*(?:<scope>provided</scope>\\s*)?</dependency>");
 
     /** The modules that each module may use, as in the table of ARCHITECTURE.md. It may also use whatever those may use. */
     private static final Map<String, List<String>> BUILDS_ON = Map.ofEntries(
@@ -229,7 +230,11 @@ class LayersTest {
         noClasses()
                 .that()
                 .resideOutsideOfPackages(
-                        packages("cli"), packages("migration"), packages("sql"), packages("connect"), packages("server.embedded"))
+                        packages("cli"),
+                        packages("migration"),
+                        packages("sql"),
+                        packages("connect"),
+                        packages("server.embedded"))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("org.apache.kafka.clients..")
                         .and(not(name("org.apache.kafka.clients.admin.AlterConfigOp$OpType")))

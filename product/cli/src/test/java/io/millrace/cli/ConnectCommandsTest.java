@@ -20,6 +20,7 @@ import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
@@ -33,6 +34,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
@@ -74,35 +76,44 @@ class ConnectCommandsTest {
 
     @BeforeAll
     static void start() throws Exception {
-        broker = InProcessCommands.broker(files.resolve("data"), Map.of(
-                "listen", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
-                "metrics.listen", "127.0.0.1:0",
-                "super.users", "User:ANONYMOUS;User:root"));
+        broker = InProcessCommands.broker(
+                files.resolve("data"),
+                Map.of(
+                        "listen", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
+                        "metrics.listen", "127.0.0.1:0",
+                        "console.listen", "127.0.0.1:0",
+                        "super.users", "User:ANONYMOUS;User:root"));
         root = new InProcessCommands("--timeout 60 --bootstrap " + address("PLAINTEXT"));
-        Files.writeString(files.resolve("password"), "open-sesame");
         for (String user : List.of("root", "ann", "worker")) {
             try (Admin admin = Admin.create(Map.of("bootstrap.servers", address("PLAINTEXT")))) {
                 var credential = new ScramCredentialInfo(ScramMechanism.SCRAM_SHA_256, 4096);
-                admin.alterUserScramCredentials(List.of(new UserScramCredentialUpsertion(user, credential, user + "-password"))).all().get();
+                admin.alterUserScramCredentials(
+                                List.of(new UserScramCredentialUpsertion(user, credential, user + "-password")))
+                        .all()
+                        .get();
             }
             Files.writeString(files.resolve(user + ".properties"), """
                     bootstrap.servers=%s
                     security.protocol=SASL_PLAINTEXT
                     sasl.mechanism=SCRAM-SHA-256
                     sasl.jaas.config=%s required username="%s" password="%3$s-password";
-                    """.formatted(address("SASL_PLAINTEXT"), ScramLoginModule.class.getName(), user));
+                    """.formatted(
+                            address("SASL_PLAINTEXT"), ScramLoginModule.class.getName(), user));
         }
         ann = new InProcessCommands("--timeout 60 --client-config " + files.resolve("ann.properties"));
         root.run("acl add --user ann --cluster --describe");
         root.run("acl add --user ann --topic * --all");
-        for (String resource : List.of("--topic __millrace_connect_*", "--topic *", "--group *", "--transactional-id *")) {
+        for (String resource :
+                List.of("--topic __millrace_connect_*", "--topic *", "--group *", "--transactional-id *")) {
             root.run("acl add --user worker --all " + resource);
         }
         assertThat(root.run("connector list")).contains("Start a worker with 'millrace connect'");
 
         Files.writeString(Files.createDirectory(files.resolve("secrets")).resolve("db.properties"), "pin=from-a-file");
-        Files.writeString(Files.createDirectory(files.resolve("tables")).resolve("names.csv"), "id,name\n1,one\n2,two\n");
-        assertThat(new InProcessCommands("").run("connect plugin add " + pluginArchive() + " --plugins " + files.resolve("plugins")))
+        Files.writeString(
+                Files.createDirectory(files.resolve("tables")).resolve("names.csv"), "id,name\n1,one\n2,two\n");
+        assertThat(new InProcessCommands("")
+                        .run("connect plugin add " + pluginArchive() + " --plugins " + files.resolve("plugins")))
                 .containsPattern("sink +" + FileSink.class.getName() + " +7");
         followAudit();
         startWorker();
@@ -110,7 +121,8 @@ class ConnectCommandsTest {
     }
 
     private static String address(String listener) {
-        return "127.0.0.1:" + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
+        return "127.0.0.1:"
+                + Objects.requireNonNull(broker.addresses().get(listener)).getPort();
     }
 
     /** Has no manifest for the service loader, and an entry that points out of the directory. */
@@ -149,12 +161,18 @@ class ConnectCommandsTest {
         try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        Path config = Files.writeString(files.resolve("connect.properties"), "offset.flush.interval.ms=200\nheartbeat.interval.ms=200\n");
-        String[] arguments = new InProcessCommands("--timeout 60").arguments(
-                "connect --client-config %1$s/worker.properties --plugins %1$s/plugins --secrets %1$s/secrets --query-files %1$s/tables".formatted(files),
-                "--config=" + config, "--listen=127.0.0.1:" + port);
+        Path config = Files.writeString(
+                files.resolve("connect.properties"), "offset.flush.interval.ms=200\nheartbeat.interval.ms=200\n");
+        String[] arguments = new InProcessCommands("--timeout 60")
+                .arguments(
+                        "connect --client-config %1$s/worker.properties --plugins %1$s/plugins --secrets %1$s/secrets --query-files %1$s/tables"
+                                .formatted(files),
+                        "--config=" + config,
+                        "--listen=127.0.0.1:" + port);
         var output = new StringWriter();
-        Thread worker = Thread.ofPlatform().daemon().start(() -> Main.run(arguments, new PrintWriter(output), new PrintWriter(output)));
+        Thread worker = Thread.ofPlatform()
+                .daemon()
+                .start(() -> Main.run(arguments, new PrintWriter(output), new PrintWriter(output)));
         WORKERS.add(worker);
         PORTS.add(port);
         eventually(() -> assertThat(output.toString()).isNotEmpty());
@@ -179,7 +197,13 @@ class ConnectCommandsTest {
         for (int i = 0; i < more.length; i += 2) {
             config.put(more[i], more[i + 1]);
         }
-        return Files.writeString(files.resolve(name + ".json"), JSON.createObjectNode().put("name", name).set("config", config).toString()).toString();
+        return Files.writeString(
+                        files.resolve(name + ".json"),
+                        JSON.createObjectNode()
+                                .put("name", name)
+                                .set("config", config)
+                                .toString())
+                .toString();
     }
 
     private static Path target(String name) throws IOException {
@@ -198,7 +222,8 @@ class ConnectCommandsTest {
         }
     }
 
-    private static HttpResponse<String> rest(int worker, String user, String request, String body, String... headers) throws Exception {
+    private static HttpResponse<String> rest(int worker, String user, String request, String body, String... headers)
+            throws Exception {
         String[] line = request.split(" ", 2);
         var builder = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + PORTS.get(worker) + line[1]))
                 .method(line[0], HttpRequest.BodyPublishers.ofString(body))
@@ -207,28 +232,48 @@ class ConnectCommandsTest {
             String login = user.contains(":") ? user : user + ':' + user + "-password";
             builder.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(Utils.utf8(login)));
         }
-        return HTTP.send((headers.length == 0 ? builder : builder.headers(headers)).build(), HttpResponse.BodyHandlers.ofString());
+        return HTTP.send(
+                (headers.length == 0 ? builder : builder.headers(headers)).build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
-    private static String metrics() {
-        URI uri = URI.create("http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics");
-        return HTTP.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString()).join().body();
+    private static String get(Optional<InetSocketAddress> port, String path) {
+        URI uri = URI.create("http://127.0.0.1:" + port.orElseThrow().getPort() + path);
+        return HTTP.sendAsync(HttpRequest.newBuilder(uri).build(), HttpResponse.BodyHandlers.ofString())
+                .join()
+                .body();
     }
 
     @Test
     void restartsAFailedSinkAndShowsItsStateEverywhereWithoutItsPassword() throws Exception {
         root.run("topic create flaky");
-        assertThat(root.run("connector create " + sink("flaky", "pin", PIN, "tasks.max", "2"))).isEqualTo("Connector 'flaky' is running.\n");
-        assertThat(describe("flaky").findValuesAsText("worker")).doesNotHaveDuplicates().hasSize(2);
+        assertThat(root.run("connector create " + sink("flaky", "pin", PIN, "tasks.max", "2")))
+                .isEqualTo("Connector 'flaky' is running.\n");
+        assertThat(describe("flaky").findValuesAsText("worker"))
+                .doesNotHaveDuplicates()
+                .hasSize(2);
 
         produce("flaky", "a");
-        eventually(() -> assertThat(root.run("connector list")).containsPattern("flaky +sink +failed .*The target is down for \\[hidden]"));
-        assertThat(root.run(ExitCode.FAILED, "doctor")).contains("Connector flaky (failed): The target is down").doesNotContain(PIN);
-        eventually(() -> assertThat(metrics()).contains("millrace_connector_problem{connector=\"flaky\",workers=\"millrace-connect\"} 1.0"));
+        eventually(() -> assertThat(root.run("connector list"))
+                .containsPattern("flaky +sink +failed .*The target is down for \\[hidden]"));
+        assertThat(root.run(ExitCode.FAILED, "doctor"))
+                .contains("Connector flaky (failed): The target is down")
+                .doesNotContain(PIN);
+        eventually(() -> assertThat(get(broker.metricsAddress(), "/metrics"))
+                .contains("millrace_connector_problem{connector=\"flaky\",workers=\"millrace-connect\"} 1.0"));
+        assertThat(get(broker.consoleAddress().join(), "/api/connectors"))
+                .contains("\"state\":\"failed\"")
+                .doesNotContain(PIN);
+        assertThat(get(broker.consoleAddress().join(), "/api/overview")).contains("Connector flaky (failed)");
         for (String page : List.of("", "/status", "/config", "/tasks")) {
-            assertThat(rest(1, "root", "GET /connectors/flaky" + page, "").body()).contains("flaky").doesNotContain(PIN);
+            assertThat(rest(1, "root", "GET /connectors/flaky" + page, "").body())
+                    .contains("flaky")
+                    .doesNotContain(PIN);
         }
-        assertThat(rest(0, "root", "GET /connectors?expand=info&expand=status", "").body()).contains("[hidden]").doesNotContain(PIN);
+        assertThat(rest(0, "root", "GET /connectors?expand=info&expand=status", "")
+                        .body())
+                .contains("[hidden]")
+                .doesNotContain(PIN);
 
         Path out = target("flaky");
         eventually(() -> assertThat(out).hasContent("a " + PIN));
@@ -245,18 +290,28 @@ class ConnectCommandsTest {
         Path out = target("kept");
         root.run("topic create kept");
         String url = "jdbc:x://db/shop?password=in-the-url&ssl=true";
-        var created = rest(1, "root", "POST /connectors", Files.readString(Path.of(sink("kept", "pin", PIN, "url", url))));
+        var created =
+                rest(1, "root", "POST /connectors", Files.readString(Path.of(sink("kept", "pin", PIN, "url", url))));
         assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
         assertThat(created.body()).contains("password=[hidden]&ssl=true").doesNotContain(PIN, "in-the-url");
-        assertThat(AUDIT).anyMatch(line -> line.contains("'principal':'User:root','operation':'POST /connectors','resource':'connector kept','result':'ok'"));
+        assertThat(AUDIT)
+                .anyMatch(
+                        line -> line.contains(
+                                "'principal':'User:root','operation':'POST /connectors','resource':'connector kept','result':'ok'"));
 
         String shown = JSON.readTree(created.body()).path("config").toString();
         eventually(() -> assertThat(describe("kept").path("state").asText()).isEqualTo("running"));
-        assertThat(rest(1, "root", "PUT /connectors/kept/config", shown.replace("{", "{\"new\":\"1\",")).statusCode()).isEqualTo(200);
-        assertThat(rest(0, "root", "PUT /connectors/kept/config", shown.replace("db/shop", "other/shop")).body()).contains("Write the secret instead");
-        Path described = Files.writeString(files.resolve("described.json"), describe("kept").toString().replace("\"new\"", "\"newer\""));
+        assertThat(rest(1, "root", "PUT /connectors/kept/config", shown.replace("{", "{\"new\":\"1\","))
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(rest(0, "root", "PUT /connectors/kept/config", shown.replace("db/shop", "other/shop"))
+                        .body())
+                .contains("Write the secret instead");
+        Path described = Files.writeString(
+                files.resolve("described.json"), describe("kept").toString().replace("\"new\"", "\"newer\""));
         root.run("connector create --replace " + described);
-        assertThat(root.run(ExitCode.USAGE, "connector create --set name=copy " + described)).contains("Write the secret instead");
+        assertThat(root.run(ExitCode.USAGE, "connector create --set name=copy " + described))
+                .contains("Write the secret instead");
 
         assertThat(root.run("connector pause kept")).contains("is paused");
         assertThat(root.run("connector resume kept")).contains("is running");
@@ -270,69 +325,112 @@ class ConnectCommandsTest {
         Path out = target("stuck");
         root.run("topic create stuck");
         String allowed = "${file:" + files.resolve("secrets/db.properties") + ":pin}";
-        for (String forbidden : List.of("${env:PATH}", "${file:" + files.resolve("secrets/../root.properties") + ":sasl.jaas.config}")) {
-            assertThat(root.run(ExitCode.USAGE, "connector create " + sink("stuck", "pin", forbidden))).contains("has no secret " + forbidden);
+        for (String forbidden : List.of(
+                "${env:PATH}", "${file:" + files.resolve("secrets/../root.properties") + ":sasl.jaas.config}")) {
+            assertThat(root.run(ExitCode.USAGE, "connector create " + sink("stuck", "pin", forbidden)))
+                    .contains("has no secret " + forbidden);
         }
-        assertThat(root.run(ExitCode.USAGE, "connector create " + sink("stuck", "config.providers", "own"))).contains("cannot set config.providers");
-        String validated = rest(0, "root", "PUT /connector-plugins/FileSink/config/validate",
-                JSON.readTree(new File(sink("stuck", "file", allowed))).path("config").toString()).body();
+        assertThat(root.run(ExitCode.USAGE, "connector create " + sink("stuck", "config.providers", "own")))
+                .contains("cannot set config.providers");
+        String validated = rest(
+                        0,
+                        "root",
+                        "PUT /connector-plugins/FileSink/config/validate",
+                        JSON.readTree(new File(sink("stuck", "file", allowed)))
+                                .path("config")
+                                .toString())
+                .body();
         assertThat(validated).contains(allowed).doesNotContain("from-a-file");
 
         root.run("connector create " + sink("stuck", "pin", allowed, "commits", "false", "millrace.stall.ms", "1000"));
         produce("stuck", "c");
 
         eventually(() -> assertThat(out).hasContent("c from-a-file"));
-        eventually(() -> assertThat(root.run("connector describe stuck")).contains("stalled", "without a commit", allowed));
+        eventually(() ->
+                assertThat(root.run("connector describe stuck")).contains("stalled", "without a commit", allowed));
         root.run("connector delete stuck");
     }
 
     @Test
     void explainsConfigurationsThatItRefuses() throws Exception {
         assertThat(root.run(ExitCode.USAGE, "connector create " + sink("bad", "connector.class", "NoSuchSink")))
-                .contains("no connector class NoSuchSink", "millrace connect plugin add", FileSink.class.getName(), "MirrorSourceConnector");
-        assertThat(root.run(ExitCode.USAGE, "connector create --set commits=maybe " + sink("bad"))).contains("commits").doesNotContain("endpoint");
+                .contains(
+                        "no connector class NoSuchSink",
+                        "millrace connect plugin add",
+                        FileSink.class.getName(),
+                        "MirrorSourceConnector");
+        assertThat(root.run(ExitCode.USAGE, "connector create --set commits=maybe " + sink("bad")))
+                .contains("commits")
+                .doesNotContain("endpoint");
         Path broken = Files.writeString(files.resolve("broken.json"), "{\"pin\": " + PIN + '}');
-        assertThat(root.run(ExitCode.USAGE, "connector create " + broken)).contains("not valid JSON in line 1").doesNotContain("s3cr3t");
-        assertThat(root.run(ExitCode.FAILED, "connector create --workers others " + sink("bad"))).contains("No worker of the group others");
+        assertThat(root.run(ExitCode.USAGE, "connector create " + broken))
+                .contains("not valid JSON in line 1")
+                .doesNotContain("s3cr3t");
+        assertThat(root.run(ExitCode.FAILED, "connector create --workers others " + sink("bad")))
+                .contains("No worker of the group others");
     }
 
     @Test
     void onlyAdministratorsChangeConnectors() throws Exception {
         String body = Files.readString(Path.of(sink("forbidden")));
-        assertThat(rest(0, "", "GET /connectors", "").headers().firstValue("WWW-Authenticate")).isPresent();
+        assertThat(rest(0, "", "GET /connectors", "").headers().firstValue("WWW-Authenticate"))
+                .isPresent();
         assertThat(rest(0, "root:wrong", "GET /connectors", "").statusCode()).isEqualTo(401);
         assertThat(rest(0, "", "GET /health", "").statusCode()).isNotIn(401, 403);
-        assertThat(rest(0, "ann", "GET /connectors?expand=status", "").statusCode()).isEqualTo(200);
-        assertThat(rest(0, "ann", "GET /connectors?expand=info", "").statusCode()).isEqualTo(403);
-        assertThat(rest(0, "ann", "POST /connectors", body).body()).contains("User:ann needs the operation ALTER on the cluster");
-        assertThat(rest(0, "ann", "PUT /admin/loggers/root", "{\"level\":\"DEBUG\"}").statusCode()).isEqualTo(403);
-        assertThat(AUDIT).anyMatch(line -> line.contains("'event':'denied','principal':'User:ann','operation':'POST /connectors'"));
+        assertThat(rest(0, "ann", "GET /connectors?expand=status", "").statusCode())
+                .isEqualTo(200);
+        assertThat(rest(0, "ann", "GET /connectors?expand=info", "").statusCode())
+                .isEqualTo(403);
+        assertThat(rest(0, "ann", "POST /connectors", body).body())
+                .contains("User:ann needs the operation ALTER on the cluster");
+        assertThat(rest(0, "ann", "PUT /admin/loggers/root", "{\"level\":\"DEBUG\"}")
+                        .statusCode())
+                .isEqualTo(403);
+        assertThat(AUDIT)
+                .anyMatch(line ->
+                        line.contains("'event':'denied','principal':'User:ann','operation':'POST /connectors'"));
         assertThat(rest(0, "", "POST /connectors/any/tasks", "[]").body()).contains("missing required signature");
-        assertThat(rest(0, "root", "POST /connectors", body, "Origin", "https://example.com").statusCode()).isEqualTo(403);
+        assertThat(rest(0, "root", "POST /connectors", body, "Origin", "https://example.com")
+                        .statusCode())
+                .isEqualTo(403);
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), PORTS.getFirst())) {
-            socket.getOutputStream().write(Utils.utf8("GET /health HTTP/1.1\r\nHost: example.com\r\nUser-Agent: Mozilla/5.0\r\nConnection: close\r\n\r\n"));
+            socket.getOutputStream()
+                    .write(
+                            Utils.utf8(
+                                    "GET /health HTTP/1.1\r\nHost: example.com\r\nUser-Agent: Mozilla/5.0\r\nConnection: close\r\n\r\n"));
             assertThat(Utils.utf8(socket.getInputStream().readAllBytes())).startsWith("HTTP/1.1 403");
         }
 
         ann.run("connector list");
-        assertThat(ann.run(ExitCode.FAILED, "connector create " + sink("forbidden"))).contains("needs the operation ALTER");
-        assertThat(ann.run(ExitCode.FAILED, "consume --until-end __millrace_connect_configs")).contains("Not authorized");
+        assertThat(ann.run(ExitCode.FAILED, "connector create " + sink("forbidden")))
+                .contains("needs the operation ALTER");
+        assertThat(ann.run(ExitCode.FAILED, "consume --until-end __millrace_connect_configs"))
+                .contains("Not authorized");
     }
 
     @Test
     void runsPausesAndReplacesASubmittedQuery() throws Exception {
         produce("ids", "{\"id\":1}");
         String submit = "sql --submit --into names --group names";
-        assertThat(root.run(ExitCode.USAGE, submit, "SELECT content FROM ids, read_text('" + files.resolve("tables/../password") + "')"))
+        assertThat(root.run(
+                        ExitCode.USAGE,
+                        submit,
+                        "SELECT content FROM ids, read_text('" + files.resolve("tables/../root.properties") + "')"))
                 .contains("--query-files");
-        assertThat(root.run(submit, "SELECT name FROM ids JOIN '" + files.resolve("tables/names.csv") + "' n ON n.id = value.id")).contains("Submitted the query as connector 'sql-names'");
+        assertThat(root.run(
+                        submit,
+                        "SELECT name FROM ids JOIN '" + files.resolve("tables/names.csv") + "' n ON n.id = value.id"))
+                .contains("Submitted the query as connector 'sql-names'");
         Supplier<String> rows = () -> root.run("consume names --until-end -X isolation.level=read_committed");
         eventually(() -> assertThat(root.run("topic list")).contains("names"));
         eventually(() -> assertThat(rows.get()).isEqualTo("{\"name\":\"one\"}\n"));
 
         assertThat(root.run(submit, "SELECT value.id * 10 AS n FROM ids")).contains("Replaced the query");
         root.run("connector pause sql-names");
-        eventually(() -> assertThat(ProcessHandle.current().children().filter(child -> child.info().commandLine().orElse("").contains("-Xmx384m"))).isEmpty());
+        eventually(() -> assertThat(ProcessHandle.current()
+                        .children()
+                        .filter(child -> child.info().commandLine().orElse("").contains("-Xmx384m")))
+                .isEmpty());
         produce("ids", "{\"id\":2}");
         eventually(() -> assertThat(describe("sql-names").path("lag").asLong()).isEqualTo(1));
 

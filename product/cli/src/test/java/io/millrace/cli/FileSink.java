@@ -71,7 +71,11 @@ public final class FileSink extends SinkConnector {
             String pin = settings.getOrDefault("pin", "");
             for (SinkRecord record : records) {
                 try {
-                    Files.writeString(Path.of(settings.getOrDefault("file", "")), record.value() + " " + pin + '\n', StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+                    Files.writeString(
+                            Path.of(settings.getOrDefault("file", "")),
+                            record.value() + " " + pin + '\n',
+                            StandardOpenOption.CREATE,
+                            StandardOpenOption.APPEND);
                 } catch (IOException e) {
                     throw new ConnectException("The target is down for " + pin, e);
                 }

@@ -48,7 +48,9 @@ public final class RunningWorker implements AutoCloseable {
     private static final class Herders extends ConnectDistributed {
         Herder create(DistributedConfig config, String id, Plugins plugins, RestServer server, RestClient client) {
             var policy = plugins.newPlugin(
-                    config.getString(WorkerConfig.CONNECTOR_CLIENT_POLICY_CLASS_CONFIG), config, ConnectorClientConfigOverridePolicy.class);
+                    config.getString(WorkerConfig.CONNECTOR_CLIENT_POLICY_CLASS_CONFIG),
+                    config,
+                    ConnectorClientConfigOverridePolicy.class);
             return createHerder(config, id, plugins, policy, server, client);
         }
     }
@@ -75,7 +77,8 @@ public final class RunningWorker implements AutoCloseable {
         }
     }
 
-    private String start(WorkerSettings settings, DistributedConfig config, Plugins plugins, Map<String, Object> connection)
+    private String start(
+            WorkerSettings settings, DistributedConfig config, Plugins plugins, Map<String, Object> connection)
             throws InterruptedException {
         var admin = add(new ClusterAdmin(connection));
         var topics = add(new WorkerTopics(admin, connection));
@@ -92,7 +95,8 @@ public final class RunningWorker implements AutoCloseable {
         var secretFilter = new SecretFilter(herder, secrets);
 
         add(calls);
-        var supervisor = new Supervisor(herder, config, url, new GroupObservations(admin, config.groupId()), secrets, topics);
+        var supervisor =
+                new Supervisor(herder, config, url, new GroupObservations(admin, config.groupId()), secrets, topics);
         var api = new LocalApi(herder, config, client, secretFilter);
         calls.serve(workerId, call -> {
             WorkerCall.Reply reply = api.answer(call);
@@ -102,7 +106,9 @@ public final class RunningWorker implements AutoCloseable {
         herder.start();
         parts.push(herder::stop);
         var guard = new RequestGuard(
-                Objects.toString(url.getHost(), ""), settings.hasOnlyTls(), new ProxySettings(null, settings.hasLogins() || settings.insecure()));
+                Objects.toString(url.getHost(), ""),
+                settings.hasOnlyTls(),
+                new ProxySettings(null, settings.hasLogins() || settings.insecure()));
         var logins = new ClusterLogins(connection, settings.hasLogins(), settings.insecure());
         server.open(herder, List.of(new AccessFilter(guard, logins, settings.signsInternalRequests()), secretFilter));
         awaitGroup(herder);
@@ -125,8 +131,11 @@ public final class RunningWorker implements AutoCloseable {
         } catch (UnknownHostException unresolved) {
             host = "worker";
         }
-        String label = host.replaceFirst("\\..*", "").replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("^-", "");
-        return (label.isEmpty() ? "worker" : label) + '-' + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt(), 6);
+        String label =
+                host.replaceFirst("\\..*", "").replaceAll("[^A-Za-z0-9]+", "-").replaceFirst("^-", "");
+        return (label.isEmpty() ? "worker" : label)
+                + '-'
+                + HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt(), 6);
     }
 
     private <T extends AutoCloseable> T add(T part) {

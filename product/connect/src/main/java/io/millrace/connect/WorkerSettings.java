@@ -25,18 +25,21 @@ import org.apache.kafka.common.internals.Topic;
  * @param insecure whether the REST API may be open to other machines without TLS and logins
  */
 public record WorkerSettings(Map<String, String> given, Path plugins, Optional<Path> secrets, boolean insecure) {
-    public static final String GROUP_DEFAULT = "millrace-connect";
-    public static final String LISTENERS = "listeners";
-
+    private static final String GROUP_DEFAULT = "millrace-connect";
+    private static final String LISTENERS = "listeners";
     private static final String CONFIG_TOPIC = "config.storage.topic";
     private static final String JSON = "org.apache.kafka.connect.json.JsonConverter";
     private static final Pattern LISTENER = Pattern.compile("(?i)(https?)://\\[?([\\w%.:-]*)]?:\\d+");
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|::1");
-    private static final Pattern CONNECTION_KEY = Pattern.compile("security\\..*|ssl\\..*|sasl\\..*|client\\.dns\\.lookup");
+    private static final Pattern CONNECTION_KEY =
+            Pattern.compile("security\\..*|ssl\\..*|sasl\\..*|client\\.dns\\.lookup");
 
     /** The keys with which clients reach the cluster and log in. */
     static <V> Map<String, V> connection(Map<String, V> config) {
-        return new HashMap<>(Maps.filterKeys(config, key -> key.equals("bootstrap.servers") || CONNECTION_KEY.matcher(key).matches()));
+        return new HashMap<>(Maps.filterKeys(
+                config,
+                key -> key.equals("bootstrap.servers")
+                        || CONNECTION_KEY.matcher(key).matches()));
     }
 
     /**
@@ -73,7 +76,8 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
         Map.of("config", "configs", "offset", "offsets", "status", "status").forEach((store, topic) -> {
             String name = ConnectTopics.PREFIX + topic + suffix;
             if (config.putIfAbsent(store + ".storage.topic", name) == null && !Topic.isValid(name)) {
-                throw new ConfigException("The group '" + group + "' cannot be a part of the name of a topic. Use letters, digits, '.', '_' and '-'");
+                throw new ConfigException("The group '" + group
+                        + "' cannot be a part of the name of a topic. Use letters, digits, '.', '_' and '-'");
             }
             config.putIfAbsent(store + ".storage.replication.factor", "-1");
         });
@@ -98,7 +102,8 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
     private void addSecrets(Map<String, String> config) {
         if (given.containsKey("config.providers")) {
             if (secrets.isPresent()) {
-                throw new ConfigException("--secrets cannot be combined with config.providers. Set allowed.paths of your own providers");
+                throw new ConfigException(
+                        "--secrets cannot be combined with config.providers. Set allowed.paths of your own providers");
             }
             return;
         }
@@ -108,17 +113,22 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
         secrets.ifPresent(directory -> Map.of("file", FileConfigProvider.class, "dir", DirectoryConfigProvider.class)
                 .forEach((provider, type) -> {
                     config.put("config.providers." + provider + ".class", type.getName());
-                    config.put("config.providers." + provider + ".param.allowed.paths", directory.toAbsolutePath().normalize().toString());
+                    config.put(
+                            "config.providers." + provider + ".param.allowed.paths",
+                            directory.toAbsolutePath().normalize().toString());
                 }));
     }
 
     boolean hasLogins() {
-        return given.getOrDefault("security.protocol", "").toUpperCase(Locale.ROOT).startsWith("SASL_");
+        return given.getOrDefault("security.protocol", "")
+                .toUpperCase(Locale.ROOT)
+                .startsWith("SASL_");
     }
 
     /** Whether the REST API is closed to other machines. Requests between such workers travel through the cluster. */
     boolean isOnLoopback() {
-        return listeners(LISTENERS).allMatch(listener -> LOOPBACK.matcher(listener.group(2)).matches());
+        return listeners(LISTENERS)
+                .allMatch(listener -> LOOPBACK.matcher(listener.group(2)).matches());
     }
 
     boolean hasOnlyTls() {
@@ -132,17 +142,23 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
 
     private void requireSafeListeners() {
         if (!given.getOrDefault("access.control.allow.origin", "").isBlank()) {
-            throw new ConfigException("Remove access.control.allow.origin: the REST API refuses the pages of other origins");
+            throw new ConfigException(
+                    "Remove access.control.allow.origin: the REST API refuses the pages of other origins");
         }
-        allListeners().filter(listener -> !LOOPBACK.matcher(listener.group(2)).matches()).forEach(open -> {
-            if (!insecure && !(isTls(open) && hasLogins())) {
-                throw new ConfigException("Everybody who reaches " + open.group() + " could run code on this worker. Use an https listener and a"
-                        + " cluster with SASL logins, or add --insecure. Workers on several machines need no listener: remove it");
-            }
-            if (hasLogins() && !signsInternalRequests()) {
-                throw new ConfigException("Remove connect.protocol: other workers can use " + open.group() + " only with signed requests");
-            }
-        });
+        allListeners()
+                .filter(listener -> !LOOPBACK.matcher(listener.group(2)).matches())
+                .forEach(open -> {
+                    if (!insecure && !(isTls(open) && hasLogins())) {
+                        throw new ConfigException(
+                                "Everybody who reaches " + open.group()
+                                        + " could run code on this worker. Use an https listener and a"
+                                        + " cluster with SASL logins, or add --insecure. Workers on several machines need no listener: remove it");
+                    }
+                    if (hasLogins() && !signsInternalRequests()) {
+                        throw new ConfigException("Remove connect.protocol: other workers can use " + open.group()
+                                + " only with signed requests");
+                    }
+                });
     }
 
     private static boolean isTls(Matcher listener) {
@@ -160,7 +176,8 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
                 .map(text -> {
                     Matcher listener = LISTENER.matcher(text);
                     if (!listener.matches()) {
-                        throw new ConfigException("A listener must look like https://HOST:PORT, but " + key + " has '" + text + "'");
+                        throw new ConfigException(
+                                "A listener must look like https://HOST:PORT, but " + key + " has '" + text + "'");
                     }
                     return listener;
                 });

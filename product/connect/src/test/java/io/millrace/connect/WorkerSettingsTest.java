@@ -31,8 +31,10 @@ class WorkerSettingsTest {
 
     @Test
     void advertisesItsOwnNameOnlyOnTheLoopbackAddress() {
-        assertThat(complete(false, Map.of("listeners", "http://[::1]:8083"))).containsEntry("rest.advertised.host.name", "here-1");
-        assertThat(complete(false, Map.of("listeners", "https://:8083", "security.protocol", "SASL_SSL"))).doesNotContainKey("rest.advertised.host.name");
+        assertThat(complete(false, Map.of("listeners", "http://[::1]:8083")))
+                .containsEntry("rest.advertised.host.name", "here-1");
+        assertThat(complete(false, Map.of("listeners", "https://:8083", "security.protocol", "SASL_SSL")))
+                .doesNotContainKey("rest.advertised.host.name");
     }
 
     @Test
@@ -55,6 +57,7 @@ class WorkerSettingsTest {
         assertThat(complete(false, file))
                 .containsAllEntriesOf(file)
                 .containsEntry("consumer.sasl.jaas.config", "worker")
-                .doesNotContainKeys("producer.sasl.jaas.config", "value.converter.schemas.enable", "exactly.once.source.support");
+                .doesNotContainKeys(
+                        "producer.sasl.jaas.config", "value.converter.schemas.enable", "exactly.once.source.support");
     }
 }

@@ -12,7 +12,12 @@ public final class MillraceWorker implements AutoCloseable {
     /** Returns when the worker has joined its group. */
     public MillraceWorker(Path directory, StartedBroker broker) {
         ForkedCommand.Running worker = ForkedCommand.of(
-                        Checkout.root().resolve("millrace").toString(), "connect", "--bootstrap", broker.bootstrap(), "--listen", "127.0.0.1:0")
+                        Checkout.root().resolve("millrace").toString(),
+                        "connect",
+                        "--bootstrap",
+                        broker.bootstrap(),
+                        "--listen",
+                        "127.0.0.1:0")
                 .environment("XDG_DATA_HOME", directory.toString())
                 .environment("MILLRACE_JAVA_OPTS", "-XX:TieredStopAtLevel=1")
                 .start();

@@ -80,8 +80,8 @@ public final class ChangeConnectorOperation implements Operation<ConnectorChange
     private WorkerCall.Reply send(ConnectorChange change, long deadlineNanos) {
         WorkerCall call = call(change);
         String worker = reports.leader(change.workers())
-                .orElseThrow(() -> new InvalidRequestException(
-                        "No worker of the group " + change.workers() + " is running. Start one with 'millrace connect'"));
+                .orElseThrow(() -> new InvalidRequestException("No worker of the group " + change.workers()
+                        + " is running. Start one with 'millrace connect'"));
         long offset = calls.append(worker, RecordJson.encode(call));
         while (System.nanoTime() - deadlineNanos < 0) {
             ConnectLog.Page page = calls.read(offset, FETCH_WAIT_MS).orElseThrow(() -> unanswered(worker));
@@ -108,11 +108,16 @@ public final class ChangeConnectorOperation implements Operation<ConnectorChange
         if (change.name().isBlank() || change.name().matches("\\.\\.?")) {
             throw new InvalidConfigurationException("A connector cannot have the name '" + change.name() + "'");
         }
-        String path = "connectors/" + URLEncoder.encode(change.name(), StandardCharsets.UTF_8).replace("+", "%20");
+        String path = "connectors/"
+                + URLEncoder.encode(change.name(), StandardCharsets.UTF_8).replace("+", "%20");
         return switch (change.action()) {
             case ConnectorChange.CREATE ->
-                call("POST", "connectors?forward=false", RecordJson.write(Map.of("name", change.name(), "config", change.config())));
-            case ConnectorChange.REPLACE -> call("PUT", path + "/config?forward=false", RecordJson.write(change.config()));
+                call(
+                        "POST",
+                        "connectors?forward=false",
+                        RecordJson.write(Map.of("name", change.name(), "config", change.config())));
+            case ConnectorChange.REPLACE ->
+                call("PUT", path + "/config?forward=false", RecordJson.write(change.config()));
             case ConnectorChange.PAUSE, ConnectorChange.RESUME -> call("PUT", path + '/' + change.action(), "");
             case ConnectorChange.RESTART -> call("POST", path + "/restart?includeTasks=true&forward=false", "");
             case ConnectorChange.DELETE -> call("DELETE", path + "?forward=false", "");

@@ -35,7 +35,7 @@ record ConnectLog(Supplier<ClusterImage> image, BrokerRequests brokers, TopicPar
     private static final int APPEND_TIMEOUT_MS = 8_000;
 
     /** @param value null for a tombstone */
-    record Entry(String key, byte @Nullable [] value, long timestampMs) {}
+    record Entry(String key, @Nullable ByteBuffer value, long timestampMs) {}
 
     /** @param isAtEnd whether the partition has no further records */
     record Page(List<Entry> entries, long nextOffset, boolean isAtEnd) {}
@@ -60,7 +60,8 @@ record ConnectLog(Supplier<ClusterImage> image, BrokerRequests brokers, TopicPar
     /** Returns the offset of the record. */
     long append(String key, ByteBuffer value) {
         var batch = MemoryRecords.withRecords(
-                Compression.NONE, new SimpleRecord(System.currentTimeMillis(), ByteBuffer.wrap(Utils.utf8(key)), value));
+                Compression.NONE,
+                new SimpleRecord(System.currentTimeMillis(), ByteBuffer.wrap(Utils.utf8(key)), value));
         var result = await(new LeaderClient(brokers, requireLeader())
                         .produce(id.topic(), Map.of(id.partition(), batch), APPEND_TIMEOUT_MS))
                 .values()
@@ -82,8 +83,10 @@ record ConnectLog(Supplier<ClusterImage> image, BrokerRequests brokers, TopicPar
 
     /** Empty if the offset is out of range. Skips compressed batches, which workers do not write, and whose size has no limit. */
     Optional<Page> read(long offset, int waitMs) {
-        var request = LeaderClient.fetchRequest(Map.of(id, offset), FETCH_BYTES, waitMs).setMinBytes(1);
-        var response = await(brokers.send(requireLeader(), ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData()));
+        var request = LeaderClient.fetchRequest(Map.of(id, offset), FETCH_BYTES, waitMs)
+                .setMinBytes(1);
+        var response =
+                await(brokers.send(requireLeader(), ApiKeys.FETCH, FETCH_VERSION, request, new FetchResponseData()));
         PartitionData data = LeaderClient.results(response).get(id);
         if (data == null) {
             throw unavailable("its leader has rejected the fetch", null);
@@ -94,14 +97,18 @@ record ConnectLog(Supplier<ClusterImage> image, BrokerRequests brokers, TopicPar
         require(data.errorCode());
         List<Entry> entries = new ArrayList<>();
         long next = offset;
-        for (var batch : MemoryRecords.readableRecords(LeaderClient.records(data)).batches()) {
+        for (var batch :
+                MemoryRecords.readableRecords(LeaderClient.records(data)).batches()) {
             next = batch.nextOffset();
             if (batch.isCompressed() || batch.isControlBatch()) {
                 continue;
             }
             for (var record : batch) {
                 if (record.offset() >= offset && record.hasKey()) {
-                    entries.add(new Entry(Utils.utf8(record.key()), Utils.toNullableArray(record.value()), record.timestamp()));
+                    entries.add(new Entry(
+                            Utils.utf8(record.key()),
+                            record.hasValue() ? ByteBuffer.wrap(Utils.toArray(record.value())) : null,
+                            record.timestamp()));
                 }
             }
         }

@@ -8,6 +8,7 @@ import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorReport;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.system.Amounts;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.BrokerNotAvailableException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /** Follows the reports of workers on demand, and judges their connectors. The methods block. Safe for any thread. */
@@ -53,8 +55,10 @@ public final class ConnectorReports {
             if (ageMs <= ConnectorVerdict.REPORT_AGE_MS_MAX) {
                 active.add(workers);
             }
-            decode(entry).connectors().forEach(connector ->
-                    rows.add(new ConnectorList.Row(workers, connector, ConnectorVerdict.of(connector, ageMs))));
+            decode(entry)
+                    .connectors()
+                    .forEach(connector ->
+                            rows.add(new ConnectorList.Row(workers, connector, ConnectorVerdict.of(connector, ageMs))));
         });
         return new ConnectorList(rows, active);
     }
@@ -73,7 +77,7 @@ public final class ConnectorReports {
 
     private static ConnectorReport decode(ConnectLog.Entry entry) {
         try {
-            return ConnectorReport.decode(Objects.requireNonNull(entry.value()));
+            return ConnectorReport.decode(Utils.toArray(Objects.requireNonNull(entry.value())));
         } catch (IllegalArgumentException e) {
             throw invalid(entry.key(), e.getMessage());
         }
@@ -81,7 +85,8 @@ public final class ConnectorReports {
 
     private static InvalidRequestException invalid(String workers, @Nullable String reason) {
         return new InvalidRequestException("Cannot read the report of the workers " + workers + ": " + reason
-                + ". Stop all workers, and delete the topic " + ConnectTopics.REPORTS.topic() + ", which they create again");
+                + ". Stop all workers, and delete the topic " + ConnectTopics.REPORTS.topic()
+                + ", which they create again");
     }
 
     private Map<String, ConnectLog.Entry> latest() {
@@ -116,10 +121,10 @@ public final class ConnectorReports {
     }
 
     private static void apply(ConnectLog.Entry entry, Map<String, ConnectLog.Entry> latest) {
-        byte[] value = entry.value();
+        ByteBuffer value = entry.value();
         if (value == null) {
             latest.remove(entry.key());
-        } else if (value.length > REPORT_BYTES_MAX) {
+        } else if (value.remaining() > REPORT_BYTES_MAX) {
             throw invalid(entry.key(), "It has more than " + Amounts.bytes(REPORT_BYTES_MAX));
         } else if (latest.size() < GROUPS_MAX || latest.containsKey(entry.key())) {
             latest.put(entry.key(), entry);

@@ -36,14 +36,23 @@ public record DescribeConnectorsOperation(ConnectorReports reports) implements O
                 context.access().allowsOnCluster(AclOperation.DESCRIBE_CONFIGS)
                         ? all
                         : new ConnectorList(
-                                all.rows().stream().map(DescribeConnectorsOperation::withoutConfig).toList(),
+                                all.rows().stream()
+                                        .map(DescribeConnectorsOperation::withoutConfig)
+                                        .toList(),
                                 all.activeWorkers()));
     }
 
     private static ConnectorList.Row withoutConfig(ConnectorList.Row row) {
         Connector full = row.connector();
         var connector = new Connector(
-                full.name(), full.type(), Map.of(), full.instance(), full.tasks(), full.consumerGroup(), full.lag(), full.history());
+                full.name(),
+                full.type(),
+                Map.of(),
+                full.instance(),
+                full.tasks(),
+                full.consumerGroup(),
+                full.lag(),
+                full.history());
         return new ConnectorList.Row(row.workers(), connector, row.verdict());
     }
 }

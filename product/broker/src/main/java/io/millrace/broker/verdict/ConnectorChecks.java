@@ -12,10 +12,14 @@ final class ConnectorChecks {
     /** Runs as a {@link Diagnosis.Check}. */
     static String check(Diagnosis diagnosis, ClusterFacts facts) {
         List<ConnectorList.Row> all = facts.connectors();
-        List<ConnectorList.Row> bad = all.stream().filter(row -> row.verdict().hasProblem()).toList();
-        bad.stream().limit(FINDINGS_MAX).forEach(row -> diagnosis.error(
-                "Connector " + row.connector().name() + " (" + row.verdict().state() + "): " + row.verdict().problem(),
-                row.verdict().action()));
+        List<ConnectorList.Row> bad =
+                all.stream().filter(row -> row.verdict().hasProblem()).toList();
+        bad.stream()
+                .limit(FINDINGS_MAX)
+                .forEach(row -> diagnosis.error(
+                        "Connector " + row.connector().name() + " ("
+                                + row.verdict().state() + "): " + row.verdict().problem(),
+                        row.verdict().action()));
         diagnosis.addForAny(
                 Diagnosis.Level.ERROR,
                 "Further connectors that need attention",

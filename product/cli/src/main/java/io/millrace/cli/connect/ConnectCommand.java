@@ -31,6 +31,7 @@ import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.ApiException;
 import org.jspecify.annotations.Nullable;
@@ -55,12 +56,14 @@ import picocli.CommandLine.Option;
               millrace connect --config connect-distributed.properties\
             """)
 public final class ConnectCommand extends CliCommand {
+    private static final String BOOTSTRAP = CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG;
     private static final int PORT_DEFAULT = 8083;
     private static final int PORTS_TRIED = 20;
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
 
     /** A client file is also for other programs. These keys would mean something else to a worker. */
-    private static final Set<String> NOT_FROM_CLIENT_FILE = Set.of("group.id", "client.id", "group.protocol", "session.timeout.ms");
+    private static final Set<String> NOT_FROM_CLIENT_FILE =
+            Set.of("group.id", "client.id", "group.protocol", "session.timeout.ms");
 
     /** It warns at each start of optional features that the Java runtime lacks. Its level lasts while this reference does. */
     private static final Logger JERSEY = Logger.getLogger("org.glassfish.jersey");
@@ -68,11 +71,17 @@ public final class ConnectCommand extends CliCommand {
     @Mixin
     ClientOptions client = new ClientOptions();
 
-    @Option(names = "--config", paramLabel = "FILE", description = "Settings of Kafka Connect, such as connect-distributed.properties.")
+    @Option(
+            names = "--config",
+            paramLabel = "FILE",
+            description = "Settings of Kafka Connect, such as connect-distributed.properties.")
     @Nullable
     Path config;
 
-    @Option(names = {"-g", "--group"}, paramLabel = "GROUP", description = "The group of workers to join. Default: millrace-connect.")
+    @Option(
+            names = {"-g", "--group"},
+            paramLabel = "GROUP",
+            description = "The group of workers to join. Default: millrace-connect.")
     @Nullable
     String group;
 
@@ -89,15 +98,24 @@ public final class ConnectCommand extends CliCommand {
     @Mixin
     PluginsOption plugins = new PluginsOption();
 
-    @Option(names = "--secrets", paramLabel = "DIR", description = "Let configurations take secrets from the files in this directory.")
+    @Option(
+            names = "--secrets",
+            paramLabel = "DIR",
+            description = "Let configurations take secrets from the files in this directory.")
     @Nullable
     Path secrets;
 
-    @Option(names = "--query-files", paramLabel = "DIR", description = "Let queries read the files in this directory. Default: none.")
+    @Option(
+            names = "--query-files",
+            paramLabel = "DIR",
+            description = "Let queries read the files in this directory. Default: none.")
     @Nullable
     Path queryFiles;
 
-    @Option(names = "--query-memory", paramLabel = "SIZE", description = "The --memory of each query. Default: ${DEFAULT-VALUE}.")
+    @Option(
+            names = "--query-memory",
+            paramLabel = "SIZE",
+            description = "The --memory of each query. Default: ${DEFAULT-VALUE}.")
     String queryMemory = "512MB";
 
     @Override
@@ -106,18 +124,20 @@ public final class ConnectCommand extends CliCommand {
         requireDirectory("--secrets", secrets);
         requireDirectory("--query-files", queryFiles);
         EngineOptions.bytes("--query-memory", queryMemory);
-        Map<String, String> settings = settings();
+        Map<String, String> file = config == null ? Map.of() : PropertiesFile.read("--config", config);
+        Map<String, String> settings = settings(file);
         JERSEY.setLevel(Level.SEVERE);
-        new BootstrapServers(settings.getOrDefault("bootstrap.servers", "")).requireReachable();
+        new BootstrapServers(settings.getOrDefault(BOOTSTRAP, "")).requireReachable();
 
         var signal = new StopSignal(STOP_TIMEOUT);
         var stop = new CountDownLatch(1);
         int exitCode = ExitCode.FAILED;
         try (var worker = new RunningWorker(
                 new WorkerSettings(settings, plugins.directory(), Optional.ofNullable(secrets), insecure),
-                new QueryHost(SupervisedQuery.command(), queryOptions(), client.withUserProperties(new HashMap<>())))) {
+                new QueryHost(SupervisedQuery.command(), queryOptions(), clientSettings(file)))) {
             signal.onSignal(stop::countDown);
-            out().println("Worker " + worker.id() + " has joined the group " + worker.group() + ". REST API: " + settings.get("listeners"));
+            out().println("Worker " + worker.id() + " has joined the group " + worker.group() + ". REST API: "
+                    + settings.get("listeners"));
             out().flush();
             stop.await();
             exitCode = ExitCode.DONE;
@@ -139,27 +159,36 @@ public final class ConnectCommand extends CliCommand {
         }
         if (cause instanceof BindException) {
             return CliException.failed(
-                    "Cannot listen on " + settings.get("listeners") + ": " + cause.getMessage() + ". Choose another address with --listen.", failure);
+                    "Cannot listen on " + settings.get("listeners") + ": " + cause.getMessage()
+                            + ". Choose another address with --listen.",
+                    failure);
         }
         return cause instanceof KafkaException
                 ? CommandErrors.explain(cause)
                 : CliException.failed(failure.getMessage() + ": " + cause.getMessage() + '.', failure);
     }
 
-    /** Options win over the file. A file with an address does not get the login of a context, which may be for another cluster. */
-    private Map<String, String> settings() {
-        Map<String, String> file = config == null ? Map.of() : PropertiesFile.read("--config", config);
-        var given = commandLine().getParseResult();
-        boolean namesCluster = Stream.of("--bootstrap", "--client-config", "--context").anyMatch(given::hasMatchedOption);
+    /** A file with an address does not get the login of a context, which may be for another cluster. */
+    private Map<String, Object> clientSettings(Map<String, String> file) {
         Map<String, Object> settings = new HashMap<>();
-        if (namesCluster || !file.containsKey("bootstrap.servers")) {
+        if (!file.containsKey(BOOTSTRAP)
+                || Stream.of("--bootstrap", "--client-config", "--context").anyMatch(this::isGiven)) {
             client.withUserProperties(settings).keySet().removeAll(NOT_FROM_CLIENT_FILE);
-            settings.put("bootstrap.servers", client.bootstrap());
+            settings.put(BOOTSTRAP, client.bootstrap());
         }
+        return settings;
+    }
+
+    private boolean isGiven(String option) {
+        return commandLine().getParseResult().hasMatchedOption(option);
+    }
+
+    /** Options win over the file, and that over a client file. */
+    private Map<String, String> settings(Map<String, String> file) {
         Map<String, String> all = new HashMap<>(file);
-        settings.forEach((key, value) -> all.putIfAbsent(key, value.toString()));
-        if (given.hasMatchedOption("--bootstrap")) {
-            all.put("bootstrap.servers", client.bootstrap());
+        clientSettings(file).forEach((key, value) -> all.putIfAbsent(key, value.toString()));
+        if (isGiven("--bootstrap") || isGiven("--context")) {
+            all.put(BOOTSTRAP, client.bootstrap());
         }
         all.putAll(client.properties());
         if (group != null) {
@@ -174,7 +203,10 @@ public final class ConnectCommand extends CliCommand {
     }
 
     private static int freePort() {
-        return IntStream.range(PORT_DEFAULT, PORT_DEFAULT + PORTS_TRIED).filter(ConnectCommand::isFree).findFirst().orElse(PORT_DEFAULT);
+        return IntStream.range(PORT_DEFAULT, PORT_DEFAULT + PORTS_TRIED)
+                .filter(ConnectCommand::isFree)
+                .findFirst()
+                .orElse(PORT_DEFAULT);
     }
 
     private static boolean isFree(int port) {
@@ -189,7 +221,9 @@ public final class ConnectCommand extends CliCommand {
         return List.of(
                 "--memory=" + queryMemory,
                 "--timeout=" + client.timeoutMs() / 1000,
-                queryFiles == null ? "--no-files" : "--files-in=" + queryFiles.toAbsolutePath().normalize());
+                queryFiles == null
+                        ? "--no-files"
+                        : "--files-in=" + queryFiles.toAbsolutePath().normalize());
     }
 
     private static void requireDirectory(String option, @Nullable Path directory) {

@@ -21,7 +21,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "add",
         header = "Install a plug-in on this machine, and list its classes.",
-        description = "It runs code of the plug-in, so install only what you trust. Each worker needs the plug-in, and finds it at its next start.",
+        description =
+                "It runs code of the plug-in, so install only what you trust. Each worker needs the plug-in, and finds it at its next start.",
         footer = """
             Examples:
               millrace connect plugin add debezium-connector-postgres-plugin.tar.gz
@@ -37,21 +38,31 @@ final class PluginAddCommand extends ResultCommand {
     @Override
     public Integer call() {
         if (!Files.exists(archive)) {
-            throw new CliException(ExitCode.NOT_FOUND, "The file " + archive + " does not exist. Download the plug-in first.");
+            throw new CliException(
+                    ExitCode.NOT_FOUND, "The file " + archive + " does not exist. Download the plug-in first.");
         }
         var directory = new PluginDirectory(plugins.directory());
         Path place = directory.placeOf(archive);
         try {
             List<PluginDirectory.Found> found = directory.add(archive);
             if (found.isEmpty()) {
-                throw CliException.failed(archive + " has no connector, converter or transformation that can be loaded, so nothing was"
-                        + " installed. Use the archive for Kafka Connect, with all its libraries.");
+                throw CliException.failed(
+                        archive + " has no connector, converter or transformation that can be loaded, so nothing was"
+                                + " installed. Use the archive for Kafka Connect, with all its libraries.");
             }
             var table = new Table("TYPE", "CLASS", "VERSION");
             for (PluginDirectory.Found each : found) {
                 table.row(each.type(), each.className(), each.version());
                 if (json) {
-                    printJson(JsonText.object("type", each.type(), "class", each.className(), "version", each.version(), "directory", place.toString()));
+                    printJson(JsonText.object(
+                            "type",
+                            each.type(),
+                            "class",
+                            each.className(),
+                            "version",
+                            each.version(),
+                            "directory",
+                            place.toString()));
                 }
             }
             if (!json) {
@@ -61,9 +72,13 @@ final class PluginAddCommand extends ResultCommand {
         } catch (FileAlreadyExistsException e) {
             throw CliException.failed(e.getFile() + " exists. To install the plug-in again, delete it first.", e);
         } catch (AccessDeniedException e) {
-            throw CliException.failed("Permission denied for " + e.getFile() + ". Use sudo, or name another directory with --plugins.", e);
+            throw CliException.failed(
+                    "Permission denied for " + e.getFile() + ". Use sudo, or name another directory with --plugins.",
+                    e);
         } catch (IOException e) {
-            throw CliException.failed("Cannot install " + archive + ": " + Objects.toString(e.getMessage(), "it ends too early") + '.', e);
+            throw CliException.failed(
+                    "Cannot install " + archive + ": " + Objects.toString(e.getMessage(), "it ends too early") + '.',
+                    e);
         }
     }
 }

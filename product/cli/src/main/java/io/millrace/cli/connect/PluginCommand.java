@@ -4,7 +4,11 @@ import io.millrace.cli.command.CommandGroup;
 import picocli.CommandLine.Command;
 
 /** {@code millrace connect plugin}. */
-@Command(name = "plugin", header = "Install plug-ins of Kafka Connect.", subcommands = PluginAddCommand.class, footer = """
+@Command(
+        name = "plugin",
+        header = "Install plug-ins of Kafka Connect.",
+        subcommands = PluginAddCommand.class,
+        footer = """
         Example:
           millrace connect plugin add debezium-connector-postgres-plugin.tar.gz\
         """)

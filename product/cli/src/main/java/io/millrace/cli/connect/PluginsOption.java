@@ -14,7 +14,8 @@ final class PluginsOption {
     @Option(
             names = "--plugins",
             paramLabel = "DIR",
-            description = "Directory of the plug-ins. Default: /usr/local/lib/millrace/plugins if it exists, or ~/.local/share/millrace/plugins.")
+            description =
+                    "Directory of the plug-ins. Default: /usr/local/lib/millrace/plugins if it exists, or ~/.local/share/millrace/plugins.")
     @Nullable
     Path given;
 
@@ -26,7 +27,8 @@ final class PluginsOption {
                 ? OF_SYSTEM
                 : Contexts.variable("XDG_DATA_HOME")
                         .map(Path::of)
-                        .orElseGet(() -> Path.of(Contexts.variable("HOME").orElse(System.getProperty("user.home")), ".local", "share"))
+                        .orElseGet(() -> Path.of(
+                                Contexts.variable("HOME").orElse(System.getProperty("user.home")), ".local", "share"))
                         .resolve("millrace", "plugins");
     }
 }

@@ -50,12 +50,16 @@ public final class ConnectorClient implements AutoCloseable {
         return workers == null
                 ? all
                 : new ConnectorList(
-                        all.rows().stream().filter(row -> row.workers().equals(workers)).toList(),
+                        all.rows().stream()
+                                .filter(row -> row.workers().equals(workers))
+                                .toList(),
                         all.activeWorkers().stream().filter(workers::equals).toList());
     }
 
     public Optional<Row> find(String name) {
-        List<Row> found = list().rows().stream().filter(row -> row.connector().name().equals(name)).toList();
+        List<Row> found = list().rows().stream()
+                .filter(row -> row.connector().name().equals(name))
+                .toList();
         if (found.size() > 1) {
             throw ambiguous(found.stream().map(Row::workers).toList());
         }
@@ -63,12 +67,16 @@ public final class ConnectorClient implements AutoCloseable {
     }
 
     Row require(String name) {
-        return find(name).orElseThrow(() -> new CliException(
-                ExitCode.NOT_FOUND, "Connector '" + name + "' does not exist. List the connectors with 'millrace connector list'."));
+        return find(name)
+                .orElseThrow(() -> new CliException(
+                        ExitCode.NOT_FOUND,
+                        "Connector '" + name
+                                + "' does not exist. List the connectors with 'millrace connector list'."));
     }
 
     private static CliException ambiguous(List<String> groups) {
-        return CliException.usage("There are several groups of workers: " + String.join(", ", groups) + ". Choose one with --workers.");
+        return CliException.usage(
+                "There are several groups of workers: " + String.join(", ", groups) + ". Choose one with --workers.");
     }
 
     /**
@@ -83,13 +91,15 @@ public final class ConnectorClient implements AutoCloseable {
         }
         String group = existing.map(Row::workers).orElseGet(this::onlyActiveGroup);
         change(new ConnectorChange(group, name, mayReplace ? ConnectorChange.REPLACE : ConnectorChange.CREATE, config));
-        return requireNoProblem(await(name, state -> !state.equals(ConnectorVerdict.STARTING)), "is saved, but does not work");
+        return requireNoProblem(
+                await(name, state -> !state.equals(ConnectorVerdict.STARTING)), "is saved, but does not work");
     }
 
     static Row requireNoProblem(Row row, String outcome) {
         if (row.verdict().hasProblem()) {
-            throw CliException.failed("Connector '" + row.connector().name() + "' " + outcome + " (" + row.verdict().state() + "): "
-                    + row.verdict().problem() + '\n' + row.verdict().action());
+            throw CliException.failed("Connector '" + row.connector().name() + "' " + outcome + " ("
+                    + row.verdict().state() + "): " + row.verdict().problem() + '\n'
+                    + row.verdict().action());
         }
         return row;
     }
@@ -97,7 +107,8 @@ public final class ConnectorClient implements AutoCloseable {
     private String onlyActiveGroup() {
         List<String> active = list().activeWorkers();
         if (active.isEmpty()) {
-            throw CliException.failed("No worker " + (workers == null ? "" : "of the group " + workers + ' ') + "is running. Start one with 'millrace connect'.");
+            throw CliException.failed("No worker " + (workers == null ? "" : "of the group " + workers + ' ')
+                    + "is running. Start one with 'millrace connect'.");
         }
         if (active.size() > 1) {
             throw ambiguous(active);
@@ -109,7 +120,9 @@ public final class ConnectorClient implements AutoCloseable {
         try {
             patient.call(ConnectorChange.TYPE, change);
         } catch (InvalidConfigurationException e) {
-            if (e instanceof AuthorizationException || e instanceof AuthenticationException || e instanceof UnsupportedVersionException) {
+            if (e instanceof AuthorizationException
+                    || e instanceof AuthenticationException
+                    || e instanceof UnsupportedVersionException) {
                 throw e;
             }
             throw CliException.usage(explain(String.valueOf(e.getMessage())), e);
@@ -118,13 +131,22 @@ public final class ConnectorClient implements AutoCloseable {
 
     /** Leaves out Kafka Connect's advice on its REST API, and its list of all plug-ins with their class loaders. */
     static String explain(String refusal) {
-        Matcher missing = Pattern.compile("which name matches (.*?), available connectors are").matcher(refusal);
+        Matcher missing = Pattern.compile("which name matches (.*?), available connectors are")
+                .matcher(refusal);
         if (missing.find()) {
-            List<String> available = Pattern.compile("name='([^']+)'").matcher(refusal).results().map(match -> match.group(1)).distinct().toList();
-            return "The worker has no connector class " + missing.group(1) + ". Install it with 'millrace connect plugin add ARCHIVE',"
+            List<String> available = Pattern.compile("name='([^']+)'")
+                    .matcher(refusal)
+                    .results()
+                    .map(match -> match.group(1))
+                    .distinct()
+                    .toList();
+            return "The worker has no connector class " + missing.group(1)
+                    + ". Install it with 'millrace connect plugin add ARCHIVE',"
                     + " and restart the workers. They have: " + String.join(", ", available) + '.';
         }
-        return refusal.replaceFirst("^Connector configuration is invalid and contains the following \\d+ error\\(s\\):\\s*", "The worker refuses it: ")
+        return refusal.replaceFirst(
+                        "^Connector configuration is invalid and contains the following \\d+ error\\(s\\):\\s*",
+                        "The worker refuses it: ")
                 .replaceFirst("(?s)\\s*You can also find the above list.*", "");
     }
 
@@ -132,7 +154,8 @@ public final class ConnectorClient implements AutoCloseable {
     Row await(String name, Predicate<String> state) {
         long deadlineNanos = System.nanoTime() + WAIT_MAX.toNanos();
         Optional<Row> row = find(name);
-        while (row.filter(each -> state.test(each.verdict().state())).isEmpty() && System.nanoTime() - deadlineNanos < 0) {
+        while (row.filter(each -> state.test(each.verdict().state())).isEmpty()
+                && System.nanoTime() - deadlineNanos < 0) {
             Utils.sleep(POLL_MS);
             row = find(name);
         }

@@ -21,7 +21,11 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         return row;
     }
 
-    @Command(name = "pause", header = "Pause a connector.", description = "It keeps its offsets, and stays paused when workers restart.", footer = """
+    @Command(
+            name = "pause",
+            header = "Pause a connector.",
+            description = "It keeps its offsets, and stays paused when workers restart.",
+            footer = """
             Example:
               millrace connector pause shop-db\
             """)
@@ -31,13 +35,19 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
             send(connectors, ConnectorChange.PAUSE);
             ConnectorList.Row row = connectors.await(name, ConnectorVerdict.PAUSED::equals);
             if (!row.verdict().state().equals(ConnectorVerdict.PAUSED)) {
-                throw CliException.failed("Connector '" + name + "' is still " + row.verdict().state() + ", and pauses when its tasks respond. See 'millrace connector describe'.");
+                throw CliException.failed(
+                        "Connector '" + name + "' is still " + row.verdict().state()
+                                + ", and pauses when its tasks respond. See 'millrace connector describe'.");
             }
             printState(row);
         }
     }
 
-    @Command(name = "resume", header = "Resume a paused or stopped connector.", description = "It continues at its offsets.", footer = """
+    @Command(
+            name = "resume",
+            header = "Resume a paused or stopped connector.",
+            description = "It continues at its offsets.",
+            footer = """
             Example:
               millrace connector resume shop-db\
             """)
@@ -46,11 +56,16 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         void run(ConnectorClient connectors) {
             send(connectors, ConnectorChange.RESUME);
             var waiting = Set.of(ConnectorVerdict.PAUSED, ConnectorVerdict.STOPPED, ConnectorVerdict.STARTING);
-            printState(ConnectorClient.requireNoProblem(connectors.await(name, state -> !waiting.contains(state)), "is resumed, but does not work"));
+            printState(ConnectorClient.requireNoProblem(
+                    connectors.await(name, state -> !waiting.contains(state)), "is resumed, but does not work"));
         }
     }
 
-    @Command(name = "restart", header = "Restart a connector and all its tasks now.", description = "Failed tasks also restart by themselves, at least once a minute.", footer = """
+    @Command(
+            name = "restart",
+            header = "Restart a connector and all its tasks now.",
+            description = "Failed tasks also restart by themselves, at least once a minute.",
+            footer = """
             Example:
               millrace connector restart shop-db\
             """)
@@ -62,7 +77,11 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         }
     }
 
-    @Command(name = "delete", header = "Delete a connector.", description = "Its topics and offsets stay, so a new connector of this name continues there.", footer = """
+    @Command(
+            name = "delete",
+            header = "Delete a connector.",
+            description = "Its topics and offsets stay, so a new connector of this name continues there.",
+            footer = """
             Example:
               millrace connector delete shop-db\
             """)
@@ -70,7 +89,8 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         @Override
         void run(ConnectorClient connectors) {
             send(connectors, ConnectorChange.DELETE);
-            printResult("Deleted connector '" + name + "'. Its topics and offsets stay.", "name", name, "deleted", true);
+            printResult(
+                    "Deleted connector '" + name + "'. Its topics and offsets stay.", "name", name, "deleted", true);
         }
     }
 }

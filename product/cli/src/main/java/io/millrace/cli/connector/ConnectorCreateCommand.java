@@ -21,10 +21,15 @@ final class ConnectorCreateCommand extends ConnectorSubcommand {
     @Parameters(paramLabel = "FILE", description = "The configuration, or - for JSON on stdin.")
     Path file = Path.of("");
 
-    @Option(names = "--replace", description = "If the connector exists, change its configuration. It keeps its offsets.")
+    @Option(
+            names = "--replace",
+            description = "If the connector exists, change its configuration. It keeps its offsets.")
     boolean replace;
 
-    @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting, instead of that in the file. Other users of this machine can see it.")
+    @Option(
+            names = "--set",
+            paramLabel = "KEY=VALUE",
+            description = "A setting, instead of that in the file. Other users of this machine can see it.")
     Map<String, String> settings = new LinkedHashMap<>();
 
     @Override

@@ -16,7 +16,8 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "describe",
         header = "Show the state, tasks and configuration of a connector.",
-        description = "Passwords are shown as [hidden]. 'create --replace' accepts the output of --json, and keeps them.",
+        description =
+                "Passwords are shown as [hidden]. 'create --replace' accepts the output of --json, and keeps them.",
         footer = """
             Example:
               millrace connector describe shop-db\
@@ -31,9 +32,19 @@ final class ConnectorDescribeCommand extends ConnectorSubcommand {
         ConnectorReport.Connector connector = row.connector();
         Map<String, @Nullable Object> object = fields(row);
         object.put("consumerGroup", nullIfEmpty(connector.consumerGroup()));
-        object.put("taskStates", connector.tasks().stream()
-                .map(task -> JsonText.object("id", task.id(), "state", state(row, task), "worker", nullIfEmpty(task.worker()), "error", nullIfEmpty(task.error())))
-                .toList());
+        object.put(
+                "taskStates",
+                connector.tasks().stream()
+                        .map(task -> JsonText.object(
+                                "id",
+                                task.id(),
+                                "state",
+                                state(row, task),
+                                "worker",
+                                nullIfEmpty(task.worker()),
+                                "error",
+                                nullIfEmpty(task.error())))
+                        .toList());
         object.put("config", connector.config());
         printTextOrJson(summary(row) + tasks(row) + config(connector), object);
     }
@@ -50,7 +61,8 @@ final class ConnectorDescribeCommand extends ConnectorSubcommand {
         line(text, "Group", connector.consumerGroup());
         line(text, "Lag", Objects.toString(lag(row), ""));
         line(text, "Restarts", history.restarts() == 0 ? "" : Integer.toString(history.restarts()));
-        if (!history.lastError().isEmpty() && !history.lastError().equals(row.verdict().problem())) {
+        if (!history.lastError().isEmpty()
+                && !history.lastError().equals(row.verdict().problem())) {
             line(text, "Last error", Amounts.duration(history.failedMs()) + " ago: " + history.lastError());
         }
         return text.toString();
@@ -68,13 +80,19 @@ final class ConnectorDescribeCommand extends ConnectorSubcommand {
 
     private static String tasks(ConnectorList.Row row) {
         var table = new Table("TASK", "STATE", "WORKER", "ERROR");
-        row.connector().tasks().forEach(task -> table.row(task.id(), state(row, task), nullIfEmpty(task.worker()), nullIfEmpty(task.error())));
+        row.connector()
+                .tasks()
+                .forEach(task ->
+                        table.row(task.id(), state(row, task), nullIfEmpty(task.worker()), nullIfEmpty(task.error())));
         return row.connector().tasks().isEmpty() ? "" : '\n' + table.text();
     }
 
     private static String config(ConnectorReport.Connector connector) {
         var table = new Table("KEY", "VALUE");
         connector.config().forEach((key, value) -> table.row(key, value.replaceAll("\\s*\\R\\s*", " ")));
-        return '\n' + (connector.config().isEmpty() ? "The configuration needs the operation DESCRIBE_CONFIGS on the cluster.\n" : table.text());
+        return '\n'
+                + (connector.config().isEmpty()
+                        ? "The configuration needs the operation DESCRIBE_CONFIGS on the cluster.\n"
+                        : table.text());
     }
 }

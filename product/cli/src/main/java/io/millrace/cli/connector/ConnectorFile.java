@@ -31,14 +31,16 @@ record ConnectorFile(String name, Map<String, String> config) {
             JsonNode fields = root.path("config").isObject() ? root.path("config") : root;
             fields.properties().forEach(field -> {
                 if (field.getValue().isContainerNode()) {
-                    throw CliException.usage(field.getKey() + " in " + file + " must be text. Write a list as \"a,b\".");
+                    throw CliException.usage(
+                            field.getKey() + " in " + file + " must be text. Write a list as \"a,b\".");
                 }
                 if (!field.getValue().isNull()) {
                     config.put(field.getKey(), field.getValue().asText());
                 }
             });
             if (!root.path("initial_state").asText("RUNNING").equalsIgnoreCase("RUNNING")) {
-                throw CliException.usage("This command starts the connector. For initial_state in " + file + ", use the REST API of a worker.");
+                throw CliException.usage("This command starts the connector. For initial_state in " + file
+                        + ", use the REST API of a worker.");
             }
             if (root.path("name").isTextual()) {
                 config.put("name", root.path("name").asText());
@@ -47,7 +49,9 @@ record ConnectorFile(String name, Map<String, String> config) {
         config.putAll(overrides);
         String chosen = config.getOrDefault("name", "").strip();
         if (chosen.isEmpty() || !config.containsKey("connector.class")) {
-            throw CliException.usage(file + " needs a name and a class, as in: {\"name\": \"NAME\", \"config\": {\"connector.class\": \"CLASS\"}}");
+            throw CliException.usage(
+                    file
+                            + " needs a name and a class, as in: {\"name\": \"NAME\", \"config\": {\"connector.class\": \"CLASS\"}}");
         }
         config.put("name", chosen);
         return new ConnectorFile(chosen, config);
@@ -56,10 +60,18 @@ record ConnectorFile(String name, Map<String, String> config) {
     /** Jackson's messages could quote a password. */
     private static JsonNode readJson(Path file) {
         try (var in = new TextInput(file.toString().equals("-") ? System.in : Files.newInputStream(file))) {
-            return JsonMapper.builder().enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS).build().readTree(in);
+            return JsonMapper.builder()
+                    .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+                    .build()
+                    .readTree(in);
         } catch (JsonProcessingException e) {
-            String place = e.getLocation() == null ? "" : " in line " + e.getLocation().getLineNr() + ", column " + e.getLocation().getColumnNr();
-            throw CliException.usage(file + " is not valid JSON" + place + ". The name of a properties file must end with .properties.", e);
+            String place = e.getLocation() == null
+                    ? ""
+                    : " in line " + e.getLocation().getLineNr() + ", column "
+                            + e.getLocation().getColumnNr();
+            throw CliException.usage(
+                    file + " is not valid JSON" + place + ". The name of a properties file must end with .properties.",
+                    e);
         } catch (NoSuchFileException e) {
             throw new CliException(ExitCode.NOT_FOUND, "The file " + file + " does not exist.", e);
         } catch (IOException e) {

@@ -21,19 +21,25 @@ final class ConnectorListCommand extends ConnectorSubcommand {
         if (json) {
             all.rows().forEach(row -> printJson(fields(row)));
         } else if (all.rows().isEmpty()) {
-            print("There are no connectors. " + (all.activeWorkers().isEmpty()
-                    ? "Start a worker with 'millrace connect'.\n"
-                    : "Create one with 'millrace connector create FILE'.\n"));
+            print("There are no connectors. "
+                    + (all.activeWorkers().isEmpty()
+                            ? "Start a worker with 'millrace connect'.\n"
+                            : "Create one with 'millrace connector create FILE'.\n"));
         } else {
-            boolean hasSeveralGroups = all.rows().stream().map(ConnectorList.Row::workers).distinct().count() > 1;
+            boolean hasSeveralGroups = all.rows().stream()
+                            .map(ConnectorList.Row::workers)
+                            .distinct()
+                            .count()
+                    > 1;
             var table = new Table("CONNECTOR", "TYPE", "STATE", "TASKS", "LAG", "LAST ERROR");
-            all.rows().forEach(row -> table.row(
-                    row.connector().name() + (hasSeveralGroups ? " (" + row.workers() + ')' : ""),
-                    row.connector().type(),
-                    row.verdict().state(),
-                    runningTasks(row) + "/" + row.connector().tasks().size(),
-                    lag(row),
-                    nullIfEmpty(lastError(row))));
+            all.rows()
+                    .forEach(row -> table.row(
+                            row.connector().name() + (hasSeveralGroups ? " (" + row.workers() + ')' : ""),
+                            row.connector().type(),
+                            row.verdict().state(),
+                            runningTasks(row) + "/" + row.connector().tasks().size(),
+                            lag(row),
+                            nullIfEmpty(lastError(row))));
             print(table.text());
         }
     }

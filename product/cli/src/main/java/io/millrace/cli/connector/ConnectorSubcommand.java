@@ -17,7 +17,11 @@ abstract class ConnectorSubcommand extends ResultCommand {
     @Mixin
     ClientOptions client = new ClientOptions();
 
-    @Option(names = "--workers", paramLabel = "GROUP", order = SHARED_OPTION, description = "The group of workers, if there are several.")
+    @Option(
+            names = "--workers",
+            paramLabel = "GROUP",
+            order = SHARED_OPTION,
+            description = "The group of workers, if there are several.")
     @Nullable
     String workers;
 
@@ -53,11 +57,17 @@ abstract class ConnectorSubcommand extends ResultCommand {
     }
 
     static long runningTasks(ConnectorList.Row row) {
-        return isOutdated(row) ? 0 : row.connector().tasks().stream().filter(task -> task.hasWorker() && task.state().equals("RUNNING")).count();
+        return isOutdated(row)
+                ? 0
+                : row.connector().tasks().stream()
+                        .filter(task -> task.hasWorker() && task.state().equals("RUNNING"))
+                        .count();
     }
 
     static @Nullable Long lag(ConnectorList.Row row) {
-        return isOutdated(row) || row.connector().lag() == ConnectorReport.UNKNOWN ? null : row.connector().lag();
+        return isOutdated(row) || row.connector().lag() == ConnectorReport.UNKNOWN
+                ? null
+                : row.connector().lag();
     }
 
     static @Nullable String nullIfEmpty(String text) {
@@ -65,6 +75,7 @@ abstract class ConnectorSubcommand extends ResultCommand {
     }
 
     final void printState(ConnectorList.Row row) {
-        printTextOrJson("Connector '" + row.connector().name() + "' is " + row.verdict().state() + ".\n", fields(row));
+        printTextOrJson(
+                "Connector '" + row.connector().name() + "' is " + row.verdict().state() + ".\n", fields(row));
     }
 }

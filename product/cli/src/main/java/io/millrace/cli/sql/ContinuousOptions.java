@@ -56,19 +56,34 @@ final class ContinuousOptions {
     @Nullable
     String deadLetters;
 
-    @Option(names = "--check", description = "With --into: check the query, its topics and its group, and write nothing.")
+    @Option(
+            names = "--check",
+            description = "With --into: check the query, its topics and its group, and write nothing.")
     boolean check;
 
-    @Option(names = "--submit", description = "With --into: let the workers of 'millrace connect' keep the query running.")
+    @Option(
+            names = "--submit",
+            description = "With --into: let the workers of 'millrace connect' keep the query running.")
     boolean submit;
 
-    @Option(names = "--workers", paramLabel = "GROUP", description = "With --submit: the group of workers, if there are several.")
+    @Option(
+            names = "--workers",
+            paramLabel = "GROUP",
+            description = "With --submit: the group of workers, if there are several.")
     @Nullable
     String workers;
 
     void validate(ParseResult given) {
         if (submit) {
-            refuse(given, "cannot be combined with --submit, because the worker decides it.", "--check", "--memory", "--temp-dir", "--registry", "--files-in", "--no-files");
+            refuse(
+                    given,
+                    "cannot be combined with --submit, because the worker decides it.",
+                    "--check",
+                    "--memory",
+                    "--temp-dir",
+                    "--registry",
+                    "--files-in",
+                    "--no-files");
         } else {
             refuse(given, "requires --submit.", "--workers");
         }

@@ -25,7 +25,10 @@ public final class EngineOptions {
     @Nullable
     Path directory;
 
-    @Option(names = "--files-in", paramLabel = "DIR", description = "Let the query read no files outside this directory.")
+    @Option(
+            names = "--files-in",
+            paramLabel = "DIR",
+            description = "Let the query read no files outside this directory.")
     @Nullable
     Path files;
 
@@ -36,7 +39,8 @@ public final class EngineOptions {
         if (directory != null && !(Files.isDirectory(directory) && Files.isWritable(directory))) {
             throw CliException.usage("--temp-dir must be a writable directory, but it is " + directory + '.');
         }
-        var engine = new Engine(memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes("--memory", memory), temporaryDirectory());
+        var engine = new Engine(
+                memory == null ? Engine.MEMORY_BYTES_DEFAULT : bytes("--memory", memory), temporaryDirectory());
         if (noFiles || files != null) {
             engine.restrictFiles(noFiles ? Optional.empty() : Optional.ofNullable(files));
         }

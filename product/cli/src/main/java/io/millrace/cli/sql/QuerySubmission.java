@@ -22,11 +22,15 @@ record QuerySubmission(SqlCommand options, ParseResult given) {
         String name = SubmittedQuery.connectorName(pipeline.group());
         try (var connectors = new ConnectorClient(options.client, options.continuous.workers)) {
             Optional<ConnectorList.Row> existing = connectors.find(name);
-            if (existing.filter(row -> !row.connector().type().equals(SubmittedQuery.TYPE)).isPresent()) {
-                throw CliException.failed("The connector '" + name + "' exists, and is no query. Choose another --group.");
+            if (existing.filter(row -> !row.connector().type().equals(SubmittedQuery.TYPE))
+                    .isPresent()) {
+                throw CliException.failed(
+                        "The connector '" + name + "' exists, and is no query. Choose another --group.");
             }
-            String state = connectors.put(name, config(pipeline), true).verdict().state();
-            return (existing.isPresent() ? "Replaced the query of" : "Submitted the query as") + " connector '" + name + "'. It is " + state + '.';
+            String state =
+                    connectors.put(name, config(pipeline), true).verdict().state();
+            return (existing.isPresent() ? "Replaced the query of" : "Submitted the query as") + " connector '" + name
+                    + "'. It is " + state + '.';
         }
     }
 
@@ -40,7 +44,11 @@ record QuerySubmission(SqlCommand options, ParseResult given) {
         for (String key : SubmittedQuery.OPTIONS) {
             OptionSpec option = given.matchedOption(SubmittedQuery.option(key));
             if (option != null) {
-                config.put(key, option.typeInfo().isBoolean() ? String.valueOf(option.<Boolean>getValue()) : option.stringValues().getLast());
+                config.put(
+                        key,
+                        option.typeInfo().isBoolean()
+                                ? String.valueOf(option.<Boolean>getValue())
+                                : option.stringValues().getLast());
             }
         }
         WindowRules windows = pipeline.windows();

@@ -112,7 +112,8 @@ public final class SqlCommand extends CliCommand {
             Query query = Query.parse(engine, statement);
             if (continuous.submit) {
                 var pipeline = continuous.pipeline(query, PointOption.parse("--from", range.from));
-                out().println(Table.printable(new QuerySubmission(this, commandLine().getParseResult()).run(pipeline)));
+                out().println(Table.printable(
+                        new QuerySubmission(this, commandLine().getParseResult()).run(pipeline)));
                 return ExitCode.DONE;
             }
             CsvGuesses.warnings(engine, query)

@@ -42,7 +42,8 @@ public final class SupervisedQuery {
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir")));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> option.matches("-XX:TieredStopAtLevel=.*|-D(java\\.security|javax\\.net)\\.(?!.*Password).*"))
+                .filter(option ->
+                        option.matches("-XX:TieredStopAtLevel=.*|-D(java\\.security|javax\\.net)\\.(?!.*Password).*"))
                 .forEach(command::add);
         command.addAll(List.of("-cp", classPath, "io.millrace.cli.Main", COMMAND));
         return command;

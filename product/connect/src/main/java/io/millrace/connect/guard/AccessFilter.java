@@ -30,7 +30,8 @@ public final class AccessFilter implements ContainerRequestFilter, ContainerResp
     private final ClusterLogins logins;
     private final boolean checksSignatures;
 
-    private record AuditLine(String event, String principal, String operation, String resource, String result, int status) {}
+    private record AuditLine(
+            String event, String principal, String operation, String resource, String result, int status) {}
 
     /** @param checksSignatures whether Kafka Connect itself authenticates the requests of other workers */
     public AccessFilter(RequestGuard guard, ClusterLogins logins, boolean checksSignatures) {
@@ -47,9 +48,12 @@ public final class AccessFilter implements ContainerRequestFilter, ContainerResp
                 request.getHeaderString("Sec-Fetch-Site"),
                 request.getHeaderString(HttpHeaders.CONTENT_TYPE),
                 RequestGuard.isProxied(name -> request.getHeaderString(name.toString()) != null));
-        if (guard.rejectionOfProgram(sender, request.getHeaderString(HttpHeaders.USER_AGENT)).isPresent()) {
-            throw new ConnectRestException(403, "This API refuses the pages of other sites. Without logins, it also refuses proxies"
-                    + " and host names other than localhost. Use its IP address");
+        if (guard.rejectionOfProgram(sender, request.getHeaderString(HttpHeaders.USER_AGENT))
+                .isPresent()) {
+            throw new ConnectRestException(
+                    403,
+                    "This API refuses the pages of other sites. Without logins, it also refuses proxies"
+                            + " and host names other than localhost. Use its IP address");
         }
         ApiRoute route = ApiRoute.of(request);
         if (route.isHealthCheck() || (route.isBetweenWorkers() && checksSignatures)) {
@@ -59,7 +63,8 @@ public final class AccessFilter implements ContainerRequestFilter, ContainerResp
         request.setProperty(USER, user.name());
         AclOperation needed = needed(request, route);
         if (!user.allowed().contains(needed)) {
-            throw new ConnectRestException(403, "User:" + user.name() + " needs the operation " + needed + " on the cluster");
+            throw new ConnectRestException(
+                    403, "User:" + user.name() + " needs the operation " + needed + " on the cluster");
         }
     }
 
@@ -69,7 +74,9 @@ public final class AccessFilter implements ContainerRequestFilter, ContainerResp
             return AclOperation.ALTER;
         }
         List<String> expansions = request.getUriInfo().getQueryParameters().getOrDefault("expand", List.of());
-        return route.isStatus() || (route.isList() && !expansions.contains("info")) ? AclOperation.DESCRIBE : AclOperation.DESCRIBE_CONFIGS;
+        return route.isStatus() || (route.isList() && !expansions.contains("info"))
+                ? AclOperation.DESCRIBE
+                : AclOperation.DESCRIBE_CONFIGS;
     }
 
     private static boolean isRead(ContainerRequestContext request) {
@@ -81,10 +88,12 @@ public final class AccessFilter implements ContainerRequestFilter, ContainerResp
     public void filter(ContainerRequestContext request, ContainerResponseContext response) {
         int status = response.getStatus();
         if (status == 401) {
-            response.getHeaders().putSingle(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"Millrace\", charset=\"UTF-8\"");
+            response.getHeaders()
+                    .putSingle(HttpHeaders.WWW_AUTHENTICATE, "Basic realm=\"Millrace\", charset=\"UTF-8\"");
         }
         if (request.getProperty(USER) instanceof String user && !isRead(request)) {
-            String connector = ApiRoute.of(request).connector().orElse(Objects.toString(request.getProperty(CONNECTOR), ""));
+            String connector =
+                    ApiRoute.of(request).connector().orElse(Objects.toString(request.getProperty(CONNECTOR), ""));
             var line = new AuditLine(
                     status == 403 ? "denied" : "change",
                     "User:" + user,

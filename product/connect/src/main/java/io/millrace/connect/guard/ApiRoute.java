@@ -46,8 +46,10 @@ record ApiRoute(Class<?> resource, String method, Optional<String> connector) {
     }
 
     boolean takesConfig() {
-        return isValidation() || (resource == ConnectorsResource.class
-                && Set.of("createConnector", "putConnectorConfig", "patchConnectorConfig").contains(method));
+        return isValidation()
+                || (resource == ConnectorsResource.class
+                        && Set.of("createConnector", "putConnectorConfig", "patchConnectorConfig")
+                                .contains(method));
     }
 
     boolean isList() {

@@ -40,8 +40,10 @@ public final class ClusterLogins {
     private final String salt = Uuid.randomUuid().toString();
 
     /** By a hash of the login. A changed password or ACL takes effect after this time. */
-    private final Cache<String, User> checked =
-            CacheBuilder.newBuilder().maximumSize(1_000).expireAfterWrite(Duration.ofSeconds(10)).build();
+    private final Cache<String, User> checked = CacheBuilder.newBuilder()
+            .maximumSize(1_000)
+            .expireAfterWrite(Duration.ofSeconds(10))
+            .build();
 
     /** @param allowed the operations on the cluster */
     record User(String name, Set<AclOperation> allowed) {}
@@ -54,14 +56,22 @@ public final class ClusterLogins {
     public ClusterLogins(Map<String, Object> worker, boolean hasLogins, boolean lendsCertificate) {
         this.hasLogins = hasLogins;
         this.connection = new HashMap<>(worker);
-        connection.keySet().removeIf(key -> key.startsWith("sasl.") || (key.startsWith("ssl.key") && !hasLogins && !lendsCertificate));
+        connection
+                .keySet()
+                .removeIf(key ->
+                        key.startsWith("sasl.") || (key.startsWith("ssl.key") && !hasLogins && !lendsCertificate));
         String mechanism = String.valueOf(worker.get(SaslConfigs.SASL_MECHANISM));
         connection.putAll(Map.of(
-                SaslConfigs.SASL_MECHANISM, mechanism.matches("PLAIN|SCRAM-.*") ? mechanism : "SCRAM-SHA-256",
-                CommonClientConfigs.CLIENT_ID_CONFIG, "millrace-connect-login",
-                CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, "",
-                CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS,
-                CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS));
+                SaslConfigs.SASL_MECHANISM,
+                mechanism.matches("PLAIN|SCRAM-.*") ? mechanism : "SCRAM-SHA-256",
+                CommonClientConfigs.CLIENT_ID_CONFIG,
+                "millrace-connect-login",
+                CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG,
+                "",
+                CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
+                TIMEOUT_MS,
+                CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG,
+                TIMEOUT_MS));
     }
 
     /** @throws ConnectRestException with 401, 429 or 503 */
@@ -99,7 +109,8 @@ public final class ClusterLogins {
             throw new ConnectRestException(401, advice);
         }
         try {
-            String login = Utils.utf8(Base64.getDecoder().decode(authorization.substring(BASIC.length()).strip()));
+            String login = Utils.utf8(Base64.getDecoder()
+                    .decode(authorization.substring(BASIC.length()).strip()));
             if (!login.matches("[^:\\p{Cntrl}]+:\\P{Cntrl}+")) {
                 throw new ConnectRestException(401, advice);
             }
@@ -114,20 +125,28 @@ public final class ClusterLogins {
         String name = KafkaPrincipal.ANONYMOUS.getName();
         if (hasLogins) {
             name = login.substring(0, login.indexOf(':'));
-            Class<?> module = "PLAIN".equals(config.get(SaslConfigs.SASL_MECHANISM)) ? PlainLoginModule.class : ScramLoginModule.class;
+            Class<?> module = "PLAIN".equals(config.get(SaslConfigs.SASL_MECHANISM))
+                    ? PlainLoginModule.class
+                    : ScramLoginModule.class;
             config.put(
                     SaslConfigs.SASL_JAAS_CONFIG,
-                    module.getName() + " required username=" + quoted(name) + " password=" + quoted(login.substring(name.length() + 1)) + ';');
+                    module.getName() + " required username=" + quoted(name) + " password="
+                            + quoted(login.substring(name.length() + 1)) + ';');
         }
         try (Admin admin = Admin.create(config)) {
             var cluster = admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true));
-            return new User(name, Objects.requireNonNullElse(AdminResponses.await(cluster.authorizedOperations()), Set.of()));
+            return new User(
+                    name, Objects.requireNonNullElse(AdminResponses.await(cluster.authorizedOperations()), Set.of()));
         } catch (AuthenticationException e) {
-            throw new ConnectRestException(401, hasLogins
-                    ? "Authentication failed: unknown user or wrong password"
-                    : "The cluster accepts only certificates. Use 'millrace connector', or start the worker with --insecure", e);
+            throw new ConnectRestException(
+                    401,
+                    hasLogins
+                            ? "Authentication failed: unknown user or wrong password"
+                            : "The cluster accepts only certificates. Use 'millrace connector', or start the worker with --insecure",
+                    e);
         } catch (KafkaException e) {
-            throw new ConnectRestException(503, "Cannot check the login, because the cluster does not answer. Run 'millrace doctor'", e);
+            throw new ConnectRestException(
+                    503, "Cannot check the login, because the cluster does not answer. Run 'millrace doctor'", e);
         }
     }
 

@@ -37,13 +37,17 @@ public final class ConnectorSecrets implements AutoCloseable {
 
     private final Herder herder;
     private final Map<String, ConfigProvider> providers = new HashMap<>();
-    private final Cache<String, Set<String>> declared = CacheBuilder.newBuilder().maximumSize(1_000).build();
+    private final Cache<String, Set<String>> declared =
+            CacheBuilder.newBuilder().maximumSize(1_000).build();
 
     public ConnectorSecrets(Herder herder, WorkerConfig config) {
         this.herder = herder;
         for (String name : config.getList(WorkerConfig.CONFIG_PROVIDERS_CONFIG)) {
             ConfigProvider provider = herder.plugins()
-                    .newConfigProvider(config, WorkerConfig.CONFIG_PROVIDERS_CONFIG + '.' + name, Plugins.ClassLoaderUsage.PLUGINS);
+                    .newConfigProvider(
+                            config,
+                            WorkerConfig.CONFIG_PROVIDERS_CONFIG + '.' + name,
+                            Plugins.ClassLoaderUsage.PLUGINS);
             if (provider != null) {
                 providers.put(name, provider);
             }
@@ -56,7 +60,8 @@ public final class ConnectorSecrets implements AutoCloseable {
     }
 
     public SecretMask mask(Map<String, String> config) {
-        Set<String> keys = declared.asMap().computeIfAbsent(config.getOrDefault("connector.class", ""), this::passwordKeys);
+        Set<String> keys =
+                declared.asMap().computeIfAbsent(config.getOrDefault("connector.class", ""), this::passwordKeys);
         return new SecretMask(keys, Suppliers.memoize(() -> values(config, keys)));
     }
 
@@ -67,7 +72,10 @@ public final class ConnectorSecrets implements AutoCloseable {
                     .map(ConfigKeyInfo::name)
                     .collect(Collectors.toSet());
         } catch (ConnectException e) {
-            LOG.debug("The names of keys decide what is secret, because this worker lacks the plug-in {}", connectorClass, e);
+            LOG.debug(
+                    "The names of keys decide what is secret, because this worker lacks the plug-in {}",
+                    connectorClass,
+                    e);
             return Set.of();
         }
     }
@@ -81,7 +89,8 @@ public final class ConnectorSecrets implements AutoCloseable {
             secretKeys.add(reference);
         }
         try {
-            Map<String, String> resolved = new ConfigTransformer(providers).transform(all).data();
+            Map<String, String> resolved =
+                    new ConfigTransformer(providers).transform(all).data();
             Set<String> values = SecretMask.valuesIn(resolved, secretKeys);
             values.removeAll(secretKeys); // references without a value
             return values;
@@ -93,18 +102,26 @@ public final class ConnectorSecrets implements AutoCloseable {
 
     private Stream<MatchResult> references(Map<String, String> config) {
         return config.values().stream()
-                .flatMap(value -> ConfigTransformer.DEFAULT_PATTERN.matcher(value).results())
-                .filter(reference -> providers.containsKey(reference.group(1)) || USUAL_PROVIDERS.contains(reference.group(1)));
+                .flatMap(value ->
+                        ConfigTransformer.DEFAULT_PATTERN.matcher(value).results())
+                .filter(reference ->
+                        providers.containsKey(reference.group(1)) || USUAL_PROVIDERS.contains(reference.group(1)));
     }
 
     /** Kafka Connect would pass such a reference to the connector as if it were the password. */
     Optional<String> firstUnresolved(Map<String, String> config) {
-        return references(config).map(MatchResult::group).filter(reference -> !resolves(reference)).findFirst();
+        return references(config)
+                .map(MatchResult::group)
+                .filter(reference -> !resolves(reference))
+                .findFirst();
     }
 
     private boolean resolves(String reference) {
         try {
-            return !reference.equals(new ConfigTransformer(providers).transform(Map.of("", reference)).data().get(""));
+            return !reference.equals(new ConfigTransformer(providers)
+                    .transform(Map.of("", reference))
+                    .data()
+                    .get(""));
         } catch (KafkaException e) {
             LOG.warn("Cannot resolve {}: {}", UntrustedText.oneLine(reference), UntrustedText.oneLine(e.toString()));
             return false;

@@ -25,7 +25,9 @@ import org.apache.kafka.connect.runtime.rest.errors.ConnectRestException;
 public final class SecretFilter implements ContainerRequestFilter, ContainerResponseFilter {
     private static final int BODY_BYTES_MAX = 1 << 20;
     private static final String SUBMITTED = "millrace.config";
-    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder().disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES).build());
+    private static final JsonMapper JSON = new JsonMapper(JsonFactory.builder()
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .build());
 
     /** With providers of its own, a connector could read any file of the worker. */
     private static final Pattern PROVIDER_KEY = Pattern.compile("(.*\\.)?config\\.providers(\\..*)?");
@@ -89,23 +91,34 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
         }
         String before = stored.get(key);
         if (before == null || !mask.hide(key, before).equals(value)) {
-            throw new ConnectRestException(400, key + " contains " + SecretMask.HIDDEN
-                    + ", which stands for a secret only in an unchanged value of an existing connector. Write the secret instead");
+            throw new ConnectRestException(
+                    400,
+                    key + " contains " + SecretMask.HIDDEN
+                            + ", which stands for a secret only in an unchanged value of an existing connector. Write the secret instead");
         }
         return before;
     }
 
     private void check(Map<String, String> config) {
-        config.keySet().stream().filter(PROVIDER_KEY.asMatchPredicate()).findFirst().ifPresent(key -> {
-            throw new ConnectRestException(400, "A connector cannot set " + key + ". Set providers in the configuration of the workers");
-        });
+        config.keySet().stream()
+                .filter(PROVIDER_KEY.asMatchPredicate())
+                .findFirst()
+                .ifPresent(key -> {
+                    throw new ConnectRestException(
+                            400,
+                            "A connector cannot set " + key + ". Set providers in the configuration of the workers");
+                });
         secrets.firstUnresolved(config).ifPresent(reference -> {
-            throw new ConnectRestException(400, "The worker has no secret " + reference + ", or may not use it. By default it reads"
-                    + " the variables CONNECT_SECRET_*, and the files in the directory of --secrets");
+            throw new ConnectRestException(
+                    400,
+                    "The worker has no secret " + reference + ", or may not use it. By default it reads"
+                            + " the variables CONNECT_SECRET_*, and the files in the directory of --secrets");
         });
         String stallTime = config.get(ConnectorVerdict.STALL_KEY);
         if (stallTime != null && !ConnectorVerdict.isStallTime(stallTime)) {
-            throw new ConnectRestException(400, ConnectorVerdict.STALL_KEY + " must be a number of milliseconds, but it is '" + stallTime + "'");
+            throw new ConnectRestException(
+                    400,
+                    ConnectorVerdict.STALL_KEY + " must be a number of milliseconds, but it is '" + stallTime + "'");
         }
     }
 
@@ -119,7 +132,8 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
         if (route.isList() && response.getStatus() < 400) {
             tree.properties().forEach(each -> hide(each.getValue(), false, mask(each.getKey(), Map.of())));
         } else {
-            Map<String, String> submitted = request.getProperty(SUBMITTED) instanceof Submitted(var config) ? config : Map.of();
+            Map<String, String> submitted =
+                    request.getProperty(SUBMITTED) instanceof Submitted(var config) ? config : Map.of();
             SecretMask mask = mask(route.connector().orElse(""), submitted);
             if (route.isValidation()) {
                 tree.path("configs").forEach(entry -> hideValidated(entry.path("value"), submitted, mask));
@@ -141,9 +155,18 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
             String key = result.path("name").asText();
             if (result.path("value").isTextual()) {
                 String given = submitted.getOrDefault(key, "");
-                result.put("value", mask.hide(key, given.contains("${") ? given : result.path("value").asText()));
+                result.put(
+                        "value",
+                        mask.hide(
+                                key,
+                                given.contains("${")
+                                        ? given
+                                        : result.path("value").asText()));
             }
-            var errors = result.path("errors").valueStream().map(error -> TextNode.valueOf(mask.scrub(error.asText()))).toList();
+            var errors = result.path("errors")
+                    .valueStream()
+                    .map(error -> TextNode.valueOf(mask.scrub(error.asText())))
+                    .toList();
             result.putArray("errors").addAll(errors);
         }
     }

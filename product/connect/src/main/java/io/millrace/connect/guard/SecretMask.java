@@ -21,13 +21,15 @@ public record SecretMask(Set<String> declared, Supplier<Set<String>> values) {
     /** A shorter value would hide parts of ordinary words. */
     private static final int SCRUBBED_CHARS_MIN = 4;
 
-    private static final Pattern SECRET_KEY = Pattern.compile("(?i).*(password|passwd|passphrase|secret|token|credentials?|jaas.config|user.info"
-            + "|(api|access|account|private|secret|keystore|license).?key|authorization|[._]pwd)(.(json|value|base64))?");
+    private static final Pattern SECRET_KEY = Pattern.compile(
+            "(?i).*(password|passwd|passphrase|secret|token|credentials?|jaas.config|user.info"
+                    + "|(api|access|account|private|secret|keystore|license).?key|authorization|[._]pwd)(.(json|value|base64))?");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
     /** The password in a URL or a connection string. */
-    private static final Pattern EMBEDDED = Pattern.compile("(?i)://[^/:@\\s]{0,200}:(?<user>[^/\\s]{1,1000})@"
-            + "|(?:password|pwd|secret|token|accountkey|accesskey)=(?<parameter>\"[^\"]*\"|'[^']*'|\\$?\\{[^}]*}|[^&;\\s]+)");
+    private static final Pattern EMBEDDED = Pattern.compile(
+            "(?i)://[^/:@\\s]{0,200}:(?<user>[^/\\s]{1,1000})@"
+                    + "|(?:password|pwd|secret|token|accountkey|accesskey)=(?<parameter>\"[^\"]*\"|'[^']*'|\\$?\\{[^}]*}|[^&;\\s]+)");
 
     private static boolean isSecret(String key, Set<String> declared) {
         return declared.contains(key) || SECRET_KEY.matcher(key).matches();
@@ -79,7 +81,9 @@ public record SecretMask(Set<String> declared, Supplier<Set<String>> values) {
             return text;
         }
         String scrubbed = text;
-        for (String value : values.get().stream().sorted(Comparator.comparing(String::length).reversed()).toList()) {
+        for (String value : values.get().stream()
+                .sorted(Comparator.comparing(String::length).reversed())
+                .toList()) {
             scrubbed = scrubbed.replace(value, HIDDEN);
         }
         return hideEmbedded(scrubbed);

@@ -39,7 +39,8 @@ public record PluginDirectory(Path path) {
 
     /** Adds this directory to the configuration of a worker. */
     public void addTo(Map<String, String> config) {
-        boolean hasOwnPath = !config.getOrDefault(WorkerConfig.PLUGIN_PATH_CONFIG, "").isBlank();
+        boolean hasOwnPath =
+                !config.getOrDefault(WorkerConfig.PLUGIN_PATH_CONFIG, "").isBlank();
         boolean hasManifests = true;
         if (Files.isDirectory(path)) {
             String own = path.toAbsolutePath().toString();
@@ -57,7 +58,11 @@ public record PluginDirectory(Path path) {
 
     /** The directory that {@link #add} creates. */
     public Path placeOf(Path source) {
-        return path.resolve(source.toAbsolutePath().normalize().getFileName().toString().replaceFirst("(?<=.)\\.(zip|jar|tgz|tar\\.gz)$", ""));
+        return path.resolve(source.toAbsolutePath()
+                .normalize()
+                .getFileName()
+                .toString()
+                .replaceFirst("(?<=.)\\.(zip|jar|tgz|tar\\.gz)$", ""));
     }
 
     /**
@@ -79,7 +84,9 @@ public record PluginDirectory(Path path) {
                 writeManifest(plugins, staged.resolve(MANIFEST));
                 Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
             }
-            return plugins.stream().map(plugin -> new Found(plugin.typeName(), plugin.className(), plugin.version())).toList();
+            return plugins.stream()
+                    .map(plugin -> new Found(plugin.typeName(), plugin.className(), plugin.version()))
+                    .toList();
         } finally {
             Utils.delete(staged.toFile());
         }
@@ -96,7 +103,8 @@ public record PluginDirectory(Path path) {
                 }
             }
         } else if (name.endsWith(".tar.gz") || name.endsWith(".tgz")) {
-            try (InputStream file = Files.newInputStream(source); var tar = new TarArchiveInputStream(new GZIPInputStream(file))) {
+            try (InputStream file = Files.newInputStream(source);
+                    var tar = new TarArchiveInputStream(new GZIPInputStream(file))) {
                 for (var entry = tar.getNextEntry(); entry != null; entry = tar.getNextEntry()) {
                     if (!entry.isSymbolicLink() && !entry.isLink()) {
                         copyJar(entry.getName(), tar, directory);
@@ -132,7 +140,8 @@ public record PluginDirectory(Path path) {
     }
 
     private static List<PluginDesc<?>> scan(Path directory) throws IOException {
-        PluginSource source = PluginUtils.isolatedPluginSource(directory, PluginDirectory.class.getClassLoader(), new ClassLoaderFactory());
+        PluginSource source = PluginUtils.isolatedPluginSource(
+                directory, PluginDirectory.class.getClassLoader(), new ClassLoaderFactory());
         List<PluginDesc<?>> plugins = new ArrayList<>();
         try (var _ = (URLClassLoader) source.loader()) {
             new ReflectionScanner().discoverPlugins(Set.of(source)).forEach(plugins::add);
@@ -141,8 +150,10 @@ public record PluginDirectory(Path path) {
     }
 
     private static void writeManifest(List<PluginDesc<?>> plugins, Path jar) throws IOException {
-        Map<String, String> services = plugins.stream().collect(Collectors.groupingBy(
-                plugin -> plugin.type().superClass().getName(), Collectors.mapping(plugin -> plugin.className() + '\n', Collectors.joining())));
+        Map<String, String> services = plugins.stream()
+                .collect(Collectors.groupingBy(
+                        plugin -> plugin.type().superClass().getName(),
+                        Collectors.mapping(plugin -> plugin.className() + '\n', Collectors.joining())));
         try (var zip = new ZipOutputStream(Files.newOutputStream(jar))) {
             for (var service : services.entrySet()) {
                 zip.putNextEntry(new ZipEntry("META-INF/services/" + service.getKey()));

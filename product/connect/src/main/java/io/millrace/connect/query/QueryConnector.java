@@ -17,7 +17,8 @@ import org.apache.kafka.connect.source.SourceConnector;
 /** The connector of a submitted query. It has one task. */
 public final class QueryConnector extends SourceConnector {
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(45);
-    private static final List<String> REQUIRED = List.of(SubmittedQuery.QUERY, SubmittedQuery.INTO, SubmittedQuery.GROUP);
+    private static final List<String> REQUIRED =
+            List.of(SubmittedQuery.QUERY, SubmittedQuery.INTO, SubmittedQuery.GROUP);
 
     private Map<String, String> settings = Map.of();
 
@@ -30,7 +31,8 @@ public final class QueryConnector extends SourceConnector {
     public ConfigDef config() {
         var keys = new ConfigDef();
         define(keys, SubmittedQuery.QUERY, "One SELECT statement, as for 'millrace sql'.");
-        SubmittedQuery.OPTIONS.forEach(key -> define(keys, key, "As " + SubmittedQuery.option(key) + " of 'millrace sql'."));
+        SubmittedQuery.OPTIONS.forEach(
+                key -> define(keys, key, "As " + SubmittedQuery.option(key) + " of 'millrace sql'."));
         return keys.define(
                 SubmittedQuery.TIME_ZONE,
                 ConfigDef.Type.STRING,
@@ -45,17 +47,24 @@ public final class QueryConnector extends SourceConnector {
     }
 
     private static void define(ConfigDef keys, String key, String description) {
-        keys.define(key, ConfigDef.Type.STRING, REQUIRED.contains(key) ? ConfigDef.NO_DEFAULT_VALUE : null, ConfigDef.Importance.HIGH, description);
+        keys.define(
+                key,
+                ConfigDef.Type.STRING,
+                REQUIRED.contains(key) ? ConfigDef.NO_DEFAULT_VALUE : null,
+                ConfigDef.Importance.HIGH,
+                description);
     }
 
     /** Checks the query in a process like the one that will run it: with the worker's permissions and files. */
     @Override
     public Config validate(Map<String, String> config) {
         Config result = super.validate(config);
-        if (result.configValues().stream().allMatch(value -> value.errorMessages().isEmpty())) {
-            check(config).ifPresent(problem -> result.configValues().stream()
-                    .filter(value -> value.name().equals(SubmittedQuery.QUERY))
-                    .forEach(value -> value.addErrorMessage(problem)));
+        if (result.configValues().stream()
+                .allMatch(value -> value.errorMessages().isEmpty())) {
+            check(config)
+                    .ifPresent(problem -> result.configValues().stream()
+                            .filter(value -> value.name().equals(SubmittedQuery.QUERY))
+                            .forEach(value -> value.addErrorMessage(problem)));
         }
         return result;
     }
@@ -64,7 +73,8 @@ public final class QueryConnector extends SourceConnector {
         try (var process = new QueryProcess(config, List.of("--check"))) {
             return process.awaitEnd(CHECK_TIMEOUT)
                     ? process.failure()
-                    : Optional.of("The check of the query has not ended within " + CHECK_TIMEOUT.toSeconds() + " s. Try again.");
+                    : Optional.of("The check of the query has not ended within " + CHECK_TIMEOUT.toSeconds()
+                            + " s. Try again.");
         } catch (InterruptedException e) {
             throw new InterruptException(e);
         }

@@ -46,7 +46,9 @@ final class QueryProcess implements AutoCloseable {
         String name = UntrustedText.oneLine(String.valueOf(config.get("name")));
         reader = Thread.ofPlatform().daemon().name("query-output").start(() -> readOutput(name));
         try {
-            process.getOutputStream().write(Utils.utf8(RecordJson.write(new SubmittedQuery.Launch(host.arguments(config, options))) + '\n'));
+            process.getOutputStream()
+                    .write(Utils.utf8(
+                            RecordJson.write(new SubmittedQuery.Launch(host.arguments(config, options))) + '\n'));
             process.getOutputStream().flush();
         } catch (IOException e) {
             LOG.warn("The process of {} has ended before it has got its query: {}", name, e.getMessage());
@@ -57,7 +59,9 @@ final class QueryProcess implements AutoCloseable {
         try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
             for (String line = output.readLine(); line != null; line = output.readLine()) {
                 LOG.info("{}: {}", name, UntrustedText.oneLine(line));
-                String message = line.startsWith(MESSAGE_PREFIX) ? line.substring(MESSAGE_PREFIX.length()) : lastMessage + ' ' + line;
+                String message = line.startsWith(MESSAGE_PREFIX)
+                        ? line.substring(MESSAGE_PREFIX.length())
+                        : lastMessage + ' ' + line;
                 lastMessage = message.substring(0, Math.min(message.length(), MESSAGE_CHARS_MAX));
             }
         } catch (IOException e) {

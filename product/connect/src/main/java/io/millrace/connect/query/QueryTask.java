@@ -21,8 +21,8 @@ public final class QueryTask extends SourceTask {
     private static final Duration POLL_TIME = Duration.ofMillis(500);
     private static final Duration PAUSE_AFTER = Duration.ofMillis(1_500);
 
-    private final ScheduledExecutorService timer =
-            Executors.newSingleThreadScheduledExecutor(Thread.ofPlatform().daemon().name("query-pause").factory());
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().daemon().name("query-pause").factory());
 
     /** This and the following fields are guarded by this object. */
     private Map<String, String> config = Map.of();

@@ -35,27 +35,35 @@ public final class LocalApi {
 
     /** @param filter a provider of Jakarta REST, for all requests and responses */
     public LocalApi(Herder herder, WorkerConfig config, RestClient client, Object filter) {
-        this.application = new ApplicationHandler(new ResourceConfig(ConnectorsResource.class, InternalConnectResource.class)
-                .property(ServerProperties.WADL_FEATURE_DISABLE, true)
-                .register(new JacksonJsonProvider())
-                .register(ConnectExceptionMapper.class)
-                .register(filter)
-                .register(new AbstractBinder() {
-                    @Override
-                    protected void configure() {
-                        bind(herder).to(Herder.class);
-                        bind(client).to(RestClient.class);
-                        bind(RestServerConfig.forPublic(config.rebalanceTimeout(), config.originals())).to(RestServerConfig.class);
-                        bind(RestRequestTimeout.constant(
-                                        RestServer.DEFAULT_REST_REQUEST_TIMEOUT_MS, RestServer.DEFAULT_HEALTH_CHECK_TIMEOUT_MS))
-                                .to(RestRequestTimeout.class);
-                    }
-                }));
+        this.application =
+                new ApplicationHandler(new ResourceConfig(ConnectorsResource.class, InternalConnectResource.class)
+                        .property(ServerProperties.WADL_FEATURE_DISABLE, true)
+                        .register(new JacksonJsonProvider())
+                        .register(ConnectExceptionMapper.class)
+                        .register(filter)
+                        .register(new AbstractBinder() {
+                            @Override
+                            protected void configure() {
+                                bind(herder).to(Herder.class);
+                                bind(client).to(RestClient.class);
+                                bind(RestServerConfig.forPublic(config.rebalanceTimeout(), config.originals()))
+                                        .to(RestServerConfig.class);
+                                bind(RestRequestTimeout.constant(
+                                                RestServer.DEFAULT_REST_REQUEST_TIMEOUT_MS,
+                                                RestServer.DEFAULT_HEALTH_CHECK_TIMEOUT_MS))
+                                        .to(RestRequestTimeout.class);
+                            }
+                        }));
     }
 
     public WorkerCall.Reply answer(WorkerCall call) {
         var request = new ContainerRequest(
-                BASE, BASE.resolve(call.path()), call.method(), null, new MapPropertiesDelegate(), application.getConfiguration());
+                BASE,
+                BASE.resolve(call.path()),
+                call.method(),
+                null,
+                new MapPropertiesDelegate(),
+                application.getConfiguration());
         call.headers().forEach(request::header);
         request.header(HttpHeaders.CONTENT_TYPE, MediaType.APPLICATION_JSON);
         request.setEntityStream(new ByteArrayInputStream(Utils.utf8(call.body())));

@@ -41,26 +41,35 @@ public final class RelayedRestClient extends RestClient {
             @Nullable SecretKey sessionKey,
             @Nullable String signatureAlgorithm) {
         URI target = URI.create(url);
-        String path = target.getRawPath().substring(1) + (target.getRawQuery() == null ? "" : '?' + target.getRawQuery());
+        String path =
+                target.getRawPath().substring(1) + (target.getRawQuery() == null ? "" : '?' + target.getRawQuery());
         try {
             String text = body == null ? "" : JSON.writeValueAsString(body);
-            Map<String, String> signature =
-                    sessionKey == null || signatureAlgorithm == null ? Map.of() : sign(text, sessionKey, signatureAlgorithm);
-            WorkerCall.Reply reply = calls.call(WorkerCalls.workerId(target), WorkerCall.of(method, path, signature, text));
+            Map<String, String> signature = sessionKey == null || signatureAlgorithm == null
+                    ? Map.of()
+                    : sign(text, sessionKey, signatureAlgorithm);
+            WorkerCall.Reply reply =
+                    calls.call(WorkerCalls.workerId(target), WorkerCall.of(method, path, signature, text));
             if (reply.isFailure()) {
                 throw new ConnectRestException(reply.status(), reply.message());
             }
-            return new HttpResponse<>(reply.status(), Map.of(), reply.body().isEmpty() ? null : JSON.readValue(reply.body(), responseType));
+            return new HttpResponse<>(
+                    reply.status(),
+                    Map.of(),
+                    reply.body().isEmpty() ? null : JSON.readValue(reply.body(), responseType));
         } catch (JsonProcessingException | GeneralSecurityException e) {
             throw new ConnectRestException(500, "Cannot pass " + method + ' ' + path + " to another worker", e);
         }
     }
 
-    private static Map<String, String> sign(String body, SecretKey key, String algorithm) throws GeneralSecurityException {
+    private static Map<String, String> sign(String body, SecretKey key, String algorithm)
+            throws GeneralSecurityException {
         Mac mac = Mac.getInstance(algorithm);
         mac.init(key);
         return Map.of(
-                InternalRequestSignature.SIGNATURE_ALGORITHM_HEADER, algorithm,
-                InternalRequestSignature.SIGNATURE_HEADER, Base64.getEncoder().encodeToString(mac.doFinal(Utils.utf8(body))));
+                InternalRequestSignature.SIGNATURE_ALGORITHM_HEADER,
+                algorithm,
+                InternalRequestSignature.SIGNATURE_HEADER,
+                Base64.getEncoder().encodeToString(mac.doFinal(Utils.utf8(body))));
     }
 }

@@ -91,7 +91,11 @@ public final class WorkerCalls implements AutoCloseable {
                 handlers.execute(() -> answer(call, record.timestamp(), api));
             }
         } catch (IllegalArgumentException | RejectedExecutionException e) {
-            LOG.warn("Skipping offset {} of {}: {}", record.offset(), record.topic(), e.getClass().getSimpleName());
+            LOG.warn(
+                    "Skipping offset {} of {}: {}",
+                    record.offset(),
+                    record.topic(),
+                    e.getClass().getSimpleName());
         }
     }
 

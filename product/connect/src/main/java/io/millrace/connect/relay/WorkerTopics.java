@@ -43,11 +43,20 @@ public final class WorkerTopics implements AutoCloseable {
 
     public WorkerTopics(Admin admin, Map<String, Object> connection) {
         this.connection = connection;
-        create(admin, ConnectTopics.REPORTS, Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
-        create(admin, ConnectTopics.CALLS, Map.of(
-                TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_DELETE,
-                TopicConfig.RETENTION_MS_CONFIG, TEN_MINUTES_MS,
-                TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Integer.toString(RECORD_BYTES_MAX)));
+        create(
+                admin,
+                ConnectTopics.REPORTS,
+                Map.of(TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.CLEANUP_POLICY_COMPACT));
+        create(
+                admin,
+                ConnectTopics.CALLS,
+                Map.of(
+                        TopicConfig.CLEANUP_POLICY_CONFIG,
+                        TopicConfig.CLEANUP_POLICY_DELETE,
+                        TopicConfig.RETENTION_MS_CONFIG,
+                        TEN_MINUTES_MS,
+                        TopicConfig.MAX_MESSAGE_BYTES_CONFIG,
+                        Integer.toString(RECORD_BYTES_MAX)));
         Map<String, Object> config = new HashMap<>(connection);
         config.putAll(Map.of(
                 ProducerConfig.LINGER_MS_CONFIG, 0,
@@ -65,13 +74,16 @@ public final class WorkerTopics implements AutoCloseable {
         all.put(TopicConfig.SEGMENT_MS_CONFIG, TEN_MINUTES_MS);
         all.put(TopicConfig.COMPRESSION_TYPE_CONFIG, "uncompressed");
         try {
-            AdminResponses.await(admin.createTopics(List.of(new NewTopic(id.topic(), Optional.of(1), Optional.empty()).configs(all))).all());
+            AdminResponses.await(
+                    admin.createTopics(List.of(new NewTopic(id.topic(), Optional.of(1), Optional.empty()).configs(all)))
+                            .all());
         } catch (TopicExistsException expected) {
             // another worker, or an earlier run, has created it
         } catch (TopicAuthorizationException e) {
             throw new AuthorizationException(
                     "The worker needs an ACL that names its topics. Add one with: millrace acl add --user USER --topic '"
-                            + ConnectTopics.PREFIX + "*' --all", e);
+                            + ConnectTopics.PREFIX + "*' --all",
+                    e);
         }
     }
 
@@ -83,7 +95,8 @@ public final class WorkerTopics implements AutoCloseable {
     /** Returns the offset of the record. */
     long send(TopicPartition to, String key, byte[] value) {
         try {
-            RecordMetadata written = producer.send(new ProducerRecord<>(to.topic(), to.partition(), key, value)).get();
+            RecordMetadata written = producer.send(new ProducerRecord<>(to.topic(), to.partition(), key, value))
+                    .get();
             clockOffsetMs = written.timestamp() - System.currentTimeMillis();
             return written.offset();
         } catch (ExecutionException e) {

@@ -48,11 +48,14 @@ final class ConnectorHistory {
             changedMs = nowMs;
         }
         Map<TopicPartition, Long> due = now.stream().anyMatch(Part::rests) ? Map.of() : backlog;
-        waiting.entrySet().removeIf(each -> !Objects.equals(due.get(each.getKey()), each.getValue().offset()));
+        waiting.entrySet()
+                .removeIf(each ->
+                        !Objects.equals(due.get(each.getKey()), each.getValue().offset()));
         due.forEach((partition, offset) -> waiting.putIfAbsent(partition, new Waiting(offset, nowMs)));
 
         Optional<Part> failed = now.stream().filter(Part::hasFailed).findFirst();
-        if (failed.isEmpty() || (configuredMs.isPresent() && age(configuredMs, nowMs) < ConnectorVerdict.RECONFIGURATION_MS)) {
+        if (failed.isEmpty()
+                || (configuredMs.isPresent() && age(configuredMs, nowMs) < ConnectorVerdict.RECONFIGURATION_MS)) {
             restartMs = OptionalLong.empty();
             return false;
         }
@@ -78,8 +81,12 @@ final class ConnectorHistory {
     }
 
     ConnectorReport.History at(long nowMs) {
-        long stalledMs = waiting.values().stream().mapToLong(each -> nowMs - each.sinceMs()).max().orElse(0);
-        return new ConnectorReport.History(age(configuredMs, nowMs), nowMs - changedMs, stalledMs, age(failedMs, nowMs), restarts, lastError);
+        long stalledMs = waiting.values().stream()
+                .mapToLong(each -> nowMs - each.sinceMs())
+                .max()
+                .orElse(0);
+        return new ConnectorReport.History(
+                age(configuredMs, nowMs), nowMs - changedMs, stalledMs, age(failedMs, nowMs), restarts, lastError);
     }
 
     private static long age(OptionalLong timeMs, long nowMs) {

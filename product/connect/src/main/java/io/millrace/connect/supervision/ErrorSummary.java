@@ -13,9 +13,12 @@ final class ErrorSummary {
 
     /** The outer exceptions are those of Kafka Connect, which say only that a task has failed. */
     static String of(String trace) {
-        String withoutFrames = trace.lines().filter(line -> !line.startsWith("\t")).collect(Collectors.joining("\n"));
+        String withoutFrames =
+                trace.lines().filter(line -> !line.startsWith("\t")).collect(Collectors.joining("\n"));
         List<String> messages = Stream.of(withoutFrames.split("\nCaused by: ", -1))
-                .map(cause -> cause.replaceFirst("^([\\w$]+\\.)+[\\w$]+: ", "").replaceAll("\\s+", " ").strip())
+                .map(cause -> cause.replaceFirst("^([\\w$]+\\.)+[\\w$]+: ", "")
+                        .replaceAll("\\s+", " ")
+                        .strip())
                 .distinct()
                 .toList();
         List<String> inner = messages.subList(Math.max(0, messages.size() - CAUSES_MAX), messages.size());

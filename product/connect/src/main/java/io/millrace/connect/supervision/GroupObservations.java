@@ -63,10 +63,17 @@ public final class GroupObservations {
 
     private Set<String> readWorkers() {
         try {
-            List<String> clients = AdminResponses.await(admin.describeClassicGroups(List.of(workerGroup)).describedGroups().get(workerGroup))
-                    .members().stream().map(MemberDescription::clientId).toList();
+            List<String> clients = AdminResponses.await(admin.describeClassicGroups(List.of(workerGroup))
+                            .describedGroups()
+                            .get(workerGroup))
+                    .members()
+                    .stream()
+                    .map(MemberDescription::clientId)
+                    .toList();
             return clients.stream().allMatch(id -> id.matches(CLIENT_ID_PREFIX + ".*:\\d+"))
-                    ? clients.stream().map(id -> id.substring(CLIENT_ID_PREFIX.length())).collect(Collectors.toSet())
+                    ? clients.stream()
+                            .map(id -> id.substring(CLIENT_ID_PREFIX.length()))
+                            .collect(Collectors.toSet())
                     : Set.of();
         } catch (KafkaException e) {
             LOG.debug("Cannot list the workers", e);
@@ -77,16 +84,20 @@ public final class GroupObservations {
     /** The brokers' lag leaves out transaction markers and aborted records, which a comparison of offsets would count for ever. */
     private Progress read(Reader reader) {
         try {
-            List<LagRow> rows = ReportOperation.find(admin, ActivityQuery.Subject.LAG, reader.group(), LagRow.class).stream()
-                    .flatMap(report -> report.rows().stream())
-                    .filter(row -> reader.topics().test(row.topic()))
-                    .toList();
+            List<LagRow> rows =
+                    ReportOperation.find(admin, ActivityQuery.Subject.LAG, reader.group(), LagRow.class).stream()
+                            .flatMap(report -> report.rows().stream())
+                            .filter(row -> reader.topics().test(row.topic()))
+                            .toList();
             boolean isKnown = !rows.isEmpty() && rows.stream().allMatch(row -> row.lag() >= 0);
             return new Progress(
                     isKnown ? rows.stream().mapToLong(LagRow::lag).sum() : ConnectorReport.UNKNOWN,
                     rows.stream()
                             .filter(row -> row.lag() > 0 || row.isLeftOut())
-                            .collect(Collectors.toMap(row -> new TopicPartition(row.topic(), row.partition()), LagRow::committedOffset, Math::max)));
+                            .collect(Collectors.toMap(
+                                    row -> new TopicPartition(row.topic(), row.partition()),
+                                    LagRow::committedOffset,
+                                    Math::max)));
         } catch (KafkaException e) {
             LOG.debug("Cannot read the lag of {}", reader.group(), e);
             return Progress.UNKNOWN;

@@ -55,8 +55,8 @@ public final class Supervisor implements AutoCloseable {
     private final GroupObservations groups;
     private final ConnectorSecrets secrets;
     private final WorkerTopics topics;
-    private final ScheduledExecutorService timer =
-            Executors.newScheduledThreadPool(2, Thread.ofPlatform().daemon().name("supervisor-", 0).factory());
+    private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(
+            2, Thread.ofPlatform().daemon().name("supervisor-", 0).factory());
     private volatile List<GroupObservations.Reader> readers = List.of();
 
     /** This and the following fields are guarded by this object. */
@@ -67,7 +67,13 @@ public final class Supervisor implements AutoCloseable {
     private long reportedMs;
 
     /** @param url that this worker advertises */
-    public Supervisor(Herder herder, WorkerConfig config, URI url, GroupObservations groups, ConnectorSecrets secrets, WorkerTopics topics) {
+    public Supervisor(
+            Herder herder,
+            WorkerConfig config,
+            URI url,
+            GroupObservations groups,
+            ConnectorSecrets secrets,
+            WorkerTopics topics) {
         this.herder = herder;
         this.config = config;
         this.url = url;
@@ -132,7 +138,12 @@ public final class Supervisor implements AutoCloseable {
         }
         readers = reading;
         List<?> summary = connectors.stream()
-                .map(each -> List.of(each.name(), each.config(), each.parts().toList(), each.lag(), ConnectorVerdict.of(each, 0).state()))
+                .map(each -> List.of(
+                        each.name(),
+                        each.config(),
+                        each.parts().toList(),
+                        each.lag(),
+                        ConnectorVerdict.of(each, 0).state()))
                 .toList();
         boolean isDue = !leads || !summary.equals(reported) || nowMs - reportedMs >= REPORT_MS;
         leads = true;
@@ -148,22 +159,41 @@ public final class Supervisor implements AutoCloseable {
         Map<String, String> settings = ConnectorSecrets.configOf(info);
         Followed known = followed.get(name);
         if (known == null || !known.config().equals(settings)) {
-            known = new Followed(settings, secrets.mask(settings), new ConnectorHistory(leads ? OptionalLong.of(nowMs) : OptionalLong.empty()));
+            known = new Followed(
+                    settings,
+                    secrets.mask(settings),
+                    new ConnectorHistory(leads ? OptionalLong.of(nowMs) : OptionalLong.empty()));
             followed.put(name, known);
         }
         SecretMask mask = known.mask();
         StatusBackingStore statuses = herder.statusBackingStore();
         Part instance = part(0, statuses.get(name), mask);
-        List<Part> tasks = info.tasks().stream().map(task -> part(task.task(), statuses.get(task), mask)).toList();
-        String type = SubmittedQuery.isQuery(settings) ? SubmittedQuery.TYPE : info.type().toString();
+        List<Part> tasks = info.tasks().stream()
+                .map(task -> part(task.task(), statuses.get(task), mask))
+                .toList();
+        String type = SubmittedQuery.isQuery(settings)
+                ? SubmittedQuery.TYPE
+                : info.type().toString();
         String group = consumerGroup(name, type, settings);
         GroupObservations.Progress progress = groups.of(group);
-        if (known.history().observe(nowMs, Stream.concat(Stream.of(instance), tasks.stream()).toList(), progress.backlog())) {
+        if (known.history()
+                .observe(
+                        nowMs,
+                        Stream.concat(Stream.of(instance), tasks.stream()).toList(),
+                        progress.backlog())) {
             restart(name);
         }
         Map<String, String> shown = new TreeMap<>(settings);
         shown.replaceAll(mask::hide);
-        return new Connector(name, type, shown, instance, tasks, group, progress.lag(), known.history().at(nowMs));
+        return new Connector(
+                name,
+                type,
+                shown,
+                instance,
+                tasks,
+                group,
+                progress.lag(),
+                known.history().at(nowMs));
     }
 
     private Part part(int id, @Nullable AbstractStatus<?> status, SecretMask mask) {
@@ -177,9 +207,10 @@ public final class Supervisor implements AutoCloseable {
     private String consumerGroup(String name, String type, Map<String, String> settings) {
         return switch (type) {
             case SubmittedQuery.TYPE -> settings.getOrDefault(SubmittedQuery.GROUP, "");
-            case "sink" -> settings.getOrDefault(
-                    "consumer.override.group.id",
-                    Objects.toString(config.originals().get("consumer.group.id"), SinkUtils.consumerGroupId(name)));
+            case "sink" ->
+                settings.getOrDefault(
+                        "consumer.override.group.id",
+                        Objects.toString(config.originals().get("consumer.group.id"), SinkUtils.consumerGroupId(name)));
             default -> "";
         };
     }

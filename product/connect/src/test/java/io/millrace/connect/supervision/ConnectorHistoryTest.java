@@ -26,7 +26,16 @@ class ConnectorHistoryTest {
         List<Part> all = List.of(parts);
         history.observe(seconds * 1000, all, backlog);
         return ConnectorVerdict.of(
-                new ConnectorReport.Connector("c", "sink", Map.of(), parts[0], all.subList(1, all.size()), "g", 0, history.at(seconds * 1000)), reportAgeMs);
+                new ConnectorReport.Connector(
+                        "c",
+                        "sink",
+                        Map.of(),
+                        parts[0],
+                        all.subList(1, all.size()),
+                        "g",
+                        0,
+                        history.at(seconds * 1000)),
+                reportAgeMs);
     }
 
     private String state(long seconds, Part... parts) {
@@ -38,7 +47,10 @@ class ConnectorHistoryTest {
     }
 
     private List<Long> restartSeconds(long from, long to) {
-        return LongStream.range(from, to).filter(second -> history.observe(second * 1000, List.of(RUNNING, FAILED), Map.of())).boxed().toList();
+        return LongStream.range(from, to)
+                .filter(second -> history.observe(second * 1000, List.of(RUNNING, FAILED), Map.of()))
+                .boxed()
+                .toList();
     }
 
     @Test
@@ -68,7 +80,8 @@ class ConnectorHistoryTest {
         var orphan = new Part(0, "RUNNING", "gone:1", false, "");
 
         assertThat(List.of(state(0, RUNNING), state(30, RUNNING))).containsExactly("starting", "no tasks");
-        assertThat(List.of(state(40, RUNNING, orphan), state(70, RUNNING, orphan))).containsExactly("starting", "no worker");
+        assertThat(List.of(state(40, RUNNING, orphan), state(70, RUNNING, orphan)))
+                .containsExactly("starting", "no worker");
         assertThat(verdict(80, 30_001, Map.of(), RUNNING, RUNNING).state()).isEqualTo("no worker");
         assertThat(verdict(90, 30_001, Map.of(), PAUSED, PAUSED).hasProblem()).isFalse();
     }

@@ -24,7 +24,9 @@ public record ConnectorsPage(ConsoleView view) {
     public JsonObject change(ConsoleRequest request, String action) throws ConsoleException {
         view.requireOnCluster(AclOperation.ALTER);
         view.operations()
-                .call(ConnectorChange.TYPE, new ConnectorChange(request.text("workers"), request.text("name"), action, Map.of()));
+                .call(
+                        ConnectorChange.TYPE,
+                        new ConnectorChange(request.text("workers"), request.text("name"), action, Map.of()));
         return new JsonObject();
     }
 }

@@ -35,9 +35,20 @@ final class ConnectorMetrics implements MetricsSource {
                         .toList();
         metrics.gauge("millrace_connector_state", "1 for the present state of a connector.");
         rows.forEach(row -> metrics.sample(
-                1, "workers", row.workers(), "connector", row.connector().name(), "state", row.verdict().state()));
-        metrics.gauge("millrace_connector_problem", "1 if a connector has failed, has no tasks or no worker, or is stalled.");
+                1,
+                "workers",
+                row.workers(),
+                "connector",
+                row.connector().name(),
+                "state",
+                row.verdict().state()));
+        metrics.gauge(
+                "millrace_connector_problem", "1 if a connector has failed, has no tasks or no worker, or is stalled.");
         rows.forEach(row -> metrics.sample(
-                row.verdict().hasProblem() ? 1 : 0, "workers", row.workers(), "connector", row.connector().name()));
+                row.verdict().hasProblem() ? 1 : 0,
+                "workers",
+                row.workers(),
+                "connector",
+                row.connector().name()));
     }
 }

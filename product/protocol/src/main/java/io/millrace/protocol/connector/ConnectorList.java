@@ -21,7 +21,10 @@ public record ConnectorList(List<Row> rows, List<String> activeWorkers) {
 
     /** Empty if the broker does not know the operation. */
     public static List<Row> find(OperationClient operations) {
-        return operations.find(TYPE, new OperationType.Empty()).map(ConnectorList::rows).orElse(List.of());
+        return operations
+                .find(TYPE, new OperationType.Empty())
+                .map(ConnectorList::rows)
+                .orElse(List.of());
     }
 
     public static ConnectorList of(OperationClient operations) {

@@ -67,9 +67,11 @@ public record ConnectorVerdict(String state, String problem, String action) {
 
     private static ConnectorVerdict ofActive(Connector connector) {
         History history = connector.history();
-        boolean isAssigned =
-                connector.parts().allMatch(part -> part.hasWorker() && part.state().equals("RUNNING"));
-        if (history.stalledMs() > stallMsMax(connector.config()) && !connector.tasks().isEmpty()) {
+        boolean isAssigned = connector
+                .parts()
+                .allMatch(part -> part.hasWorker() && part.state().equals("RUNNING"));
+        if (history.stalledMs() > stallMsMax(connector.config())
+                && !connector.tasks().isEmpty()) {
             return new ConnectorVerdict(
                     STALLED,
                     "Records have waited for " + Amounts.duration(history.stalledMs()) + " without a commit.",

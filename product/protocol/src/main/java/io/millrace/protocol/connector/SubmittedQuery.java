@@ -18,7 +18,16 @@ public final class SubmittedQuery {
 
     /** The keys that stand for an option of {@code millrace sql}. */
     public static final List<String> OPTIONS = List.of(
-            INTO, GROUP, "window", "grace", "idle", "from", "dead.letters", "skip.undecodable", "key.decoder", "value.decoder");
+            INTO,
+            GROUP,
+            "window",
+            "grace",
+            "idle",
+            "from",
+            "dead.letters",
+            "skip.undecodable",
+            "key.decoder",
+            "value.decoder");
 
     /** The first line of input for the process of a query. */
     public record Launch(List<String> arguments) {}

@@ -107,7 +107,9 @@ public final class Authorizer {
             if (decision != null) {
                 return decision;
             }
-            return settings.allowIfNoAclFound() && !AclIndex.isOfConnect(question.type, question.name) && !acls.hasAclFor(question.type, question.name)
+            return settings.allowIfNoAclFound()
+                            && !AclIndex.isOfConnect(question.type, question.name)
+                            && !acls.hasAclFor(question.type, question.name)
                     ? AclDecision.NO_ACL_FOR_RESOURCE
                     : AclDecision.NOT_GRANTED;
         }

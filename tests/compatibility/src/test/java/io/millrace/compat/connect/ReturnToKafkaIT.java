@@ -29,29 +29,51 @@ class ReturnToKafkaIT {
 
     @Test
     void copiesCommittedRecordsAndThePositionOfAGroup(@TempDir Path directory) throws IOException {
-        Map<String, String> small = Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1");
+        Map<String, String> small =
+                Map.of("offsets.topic.num.partitions", "1", "transaction.state.log.num.partitions", "1");
         try (var millrace = StartedBroker.start("return-source", small);
                 var kafka = StartedBroker.startOracle("return-target", small);
                 var _ = new MillraceWorker(directory, millrace)) {
             var source = new JavaClients(millrace.bootstrap());
             var target = new JavaClients(kafka.bootstrap());
             var partition = new TopicPartition(source.createTopic("orders", 1), 0);
-            List<String> values = IntStream.range(0, RECORDS).mapToObj(Integer::toString).toList();
+            List<String> values =
+                    IntStream.range(0, RECORDS).mapToObj(Integer::toString).toList();
             write(source, partition, values);
 
             String page = Files.readString(Checkout.root().resolve("docs/migration.md"));
             String settings = page.substring(page.indexOf("## Return to Kafka")).split("```(properties)?", -1)[1];
             Path file = Files.writeString(
-                    directory.resolve("mirror.properties"), settings.replace("MILLRACE:9092", millrace.bootstrap()).replace("KAFKA:9092", kafka.bootstrap()));
-            millrace.millrace("connector", "create", file.toString(), "--set", "name=records", "--set", "connector.class=MirrorSourceConnector").assertSucceeded();
-            millrace.millrace("connector", "create", file.toString(), "--set", "name=groups", "--set", "connector.class=MirrorCheckpointConnector").assertSucceeded();
+                    directory.resolve("mirror.properties"),
+                    settings.replace("MILLRACE:9092", millrace.bootstrap()).replace("KAFKA:9092", kafka.bootstrap()));
+            millrace.millrace(
+                            "connector",
+                            "create",
+                            file.toString(),
+                            "--set",
+                            "name=records",
+                            "--set",
+                            "connector.class=MirrorSourceConnector")
+                    .assertSucceeded();
+            millrace.millrace(
+                            "connector",
+                            "create",
+                            file.toString(),
+                            "--set",
+                            "name=groups",
+                            "--set",
+                            "connector.class=MirrorCheckpointConnector")
+                    .assertSucceeded();
 
             try (Admin admin = target.admin()) {
                 await().atMost(Duration.ofMinutes(3)).ignoreExceptions().untilAsserted(() -> {
                     var copied = target.readCommitted(partition.topic(), 1);
                     assertThat(copied).extracting(ConsumerRecord::value).isEqualTo(values);
                     assertThat(done(admin.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata()))
-                            .hasEntrySatisfying(partition, at -> assertThat(at.offset()).isEqualTo(copied.getLast().offset() + 1));
+                            .hasEntrySatisfying(
+                                    partition,
+                                    at -> assertThat(at.offset())
+                                            .isEqualTo(copied.getLast().offset() + 1));
                 });
             }
         }
@@ -59,7 +81,8 @@ class ReturnToKafkaIT {
 
     /** Writes an aborted record before the values, and lets a group read to the end. */
     private static void write(JavaClients source, TopicPartition partition, List<String> values) {
-        try (var producer = source.producer(Map.of("transactional.id", "shop")); Admin admin = source.admin()) {
+        try (var producer = source.producer(Map.of("transactional.id", "shop"));
+                Admin admin = source.admin()) {
             producer.initTransactions();
             producer.beginTransaction();
             var _ = producer.send(new ProducerRecord<>(partition.topic(), "aborted"));
@@ -70,7 +93,8 @@ class ReturnToKafkaIT {
                 var _ = producer.send(new ProducerRecord<>(partition.topic(), value));
             });
             producer.commitTransaction();
-            done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(2 + RECORDS))).all());
+            done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(2 + RECORDS)))
+                    .all());
         }
     }
 }

@@ -212,9 +212,12 @@ final class AlertFaults implements AutoCloseable {
                 target.cluster.alias=b
                 target.cluster.bootstrap.servers=%s
                 heartbeats.topic.replication.factor=-1
-                """.formatted(cluster.broker(0).bootstrap()));
+                """.formatted(
+                        cluster.broker(0).bootstrap()));
         try (var _ = new MillraceWorker(volume, cluster.broker(0))) {
-            cluster.broker(0).millrace("connector", "create", connector.toString()).assertSucceeded();
+            cluster.broker(0)
+                    .millrace("connector", "create", connector.toString())
+                    .assertSucceeded();
         }
     }
 

@@ -82,7 +82,7 @@ public record SecretMask(Set<String> declared, Supplier<Set<String>> values) {
         }
         String scrubbed = text;
         for (String value : values.get().stream()
-                .sorted(Comparator.comparing(String::length).reversed())
+                .sorted(Comparator.comparingInt(String::length).reversed())
                 .toList()) {
             scrubbed = scrubbed.replace(value, HIDDEN);
         }

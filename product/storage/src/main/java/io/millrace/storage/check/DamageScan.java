@@ -33,6 +33,9 @@ public final class DamageScan {
     private long nextOffset;
     private int previousEpoch = -1;
 
+    /** Whether the batches since the start of a leader epoch all had another one. */
+    private boolean hasMissedEpochStart;
+
     /** The position of a batch whose offset conflicts with the previous one, if either of them can be wrong. */
     private int doubtful = -1;
 
@@ -153,17 +156,23 @@ public final class DamageScan {
         return !contradictsIndexes.test(batch);
     }
 
-    /** The log's epochs have only those that rise. So several batches in a row with a lower epoch were written that way. */
+    /**
+     * The log's epochs have only those that rise. So several batches in a row with a lower epoch were written that way, unless they
+     * begin where an epoch starts: those were truncated, and have returned with an older copy of the file.
+     */
     private boolean hasRightEpoch() throws IOException {
         int written = batch.leaderEpoch();
         int known = bounds.epochs().epochAt(batch.baseOffset()).orElse(written);
         if (written == known || written == RecordBatch.NO_PARTITION_LEADER_EPOCH) {
+            hasMissedEpochStart = false;
             return true;
         }
+        hasMissedEpochStart |= bounds.epochs().risesAt(batch.baseOffset());
         ByteBuffer following = search.headerAt(batch.endPosition());
         boolean continuesRun = written == previousEpoch
                 && bounds.epochs().epochAt(nextOffset - 1).orElse(written) != written;
         return written < known
+                && !hasMissedEpochStart
                 && (continuesRun || (following != null && RecordBatchFormat.leaderEpoch(following, 0) == written));
     }
 }

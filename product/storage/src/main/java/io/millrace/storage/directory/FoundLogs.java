@@ -3,6 +3,7 @@ package io.millrace.storage.directory;
 import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
+import io.millrace.storage.flush.JournalReplay;
 import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogNames;
@@ -10,6 +11,7 @@ import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.LogTruncationFiles;
+import io.millrace.storage.recovery.ReturnedRecords;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * The logs that a log directory has when it is opened, according to its checkpoint and the names in it. Filled by the thread that
  * opens the directory, then safe for any thread.
  */
-public final class FoundLogs {
+public final class FoundLogs implements JournalReplay.Logs {
     private static final Logger LOG = LoggerFactory.getLogger(FoundLogs.class);
 
     private final Volume volume;
@@ -183,14 +185,22 @@ public final class FoundLogs {
         points.remove(log);
     }
 
-    /** Returns the offset up to which a log was on disk when the directory was opened. The journal must not write before it. */
-    long settledTo(TopicIdPartition log) {
+    @Override
+    public boolean hasReturnedRecords(TopicIdPartition log) throws IOException {
+        Path path = volume.pathOf(log);
+        return new ReturnedRecords(disk, path, SegmentName.offsetsOf(disk.list(path), SegmentName.LOG), point(log))
+                .areWholeDirectory();
+    }
+
+    @Override
+    public long settledTo(TopicIdPartition log) {
         return Math.max(
                 point(log).recoveryPoint().offset(), volume.cleanedOffsets().changedTo(log));
     }
 
     /** Records that the journal has a log's records up to an offset. Returns false if the log is not in this directory. */
-    boolean journaled(JournalEntry entry) {
+    @Override
+    public boolean journaled(JournalEntry entry) {
         TopicIdPartition log = entry.partition();
         if (!volume.has(log)) {
             return false;

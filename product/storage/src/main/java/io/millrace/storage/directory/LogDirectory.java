@@ -33,8 +33,8 @@ public final class LogDirectory {
         this.volume = volume;
         this.lock = lock;
         this.found = new FoundLogs(volume);
-        JournalReplay replay = new JournalReplay(volume.disk(), volume.journal(), found::settledTo, volume::pathOf);
-        replay.run(found::journaled);
+        JournalReplay replay = new JournalReplay(volume.disk(), volume.journal(), found, volume::pathOf);
+        replay.run();
         volume.helpers().execute(() -> finish(replay));
         Flusher flusher = new Flusher(volume, new Journal(volume, replay.generation()), replayed, threads);
         Appender appender = new Appender(volume, flusher.worker(), threads);

@@ -79,6 +79,15 @@ public record LeaderEpochs(List<Start> starts) {
     }
 
     /**
+     * Whether a batch with an epoch above 0 has started one at an offset. The first entry may have been moved to the start of the log
+     * instead.
+     */
+    public boolean risesAt(long offset) {
+        return (offset == 0 || epochAt(offset - 1).isPresent())
+                && epochAt(offset).orElse(0) > epochAt(offset - 1).orElse(0);
+    }
+
+    /**
      * Returns where an epoch ended (KIP-279).
      *
      * @param current the leader's epoch, which may have no records yet

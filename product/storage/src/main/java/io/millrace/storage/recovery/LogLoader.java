@@ -20,6 +20,7 @@ import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.ProducerLoader.IndexGap;
 import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.MissingRecords;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
 import io.millrace.storage.segment.SegmentName;
@@ -171,13 +172,24 @@ public final class LogLoader {
         return ProducerLoader.snapshots(remaining);
     }
 
-    /** Of an entry that describes other records than the files have, only the start and the end of the log count. */
+    /**
+     * Of an entry that describes other records than the directory has, only the start and the end of the log count. Single segments
+     * with other records are kept under another name, and count as lost.
+     */
     private Checkpoint.Point applicablePart(Checkpoint.Point entry, NavigableSet<Long> bases) throws IOException {
-        if (!ReturnedRecords.areIn(disk, path, bases, entry)) {
-            return entry;
+        ReturnedRecords returned = new ReturnedRecords(disk, path, bases, entry);
+        if (returned.areWholeDirectory()) {
+            LOG.warn("{} is an older copy, with records that were truncated since. Reading all of it", path);
+            return Checkpoint.NOTHING_KNOWN.startingAt(entry.start()).withLostEnd(entry.lostBehind(-1));
         }
-        LOG.warn("{} is an older copy, with records that were truncated since. Reading all of it", path);
-        return Checkpoint.NOTHING_KNOWN.startingAt(entry.start()).withLostEnd(entry.lostBehind(-1));
+        for (long base : returned.segments()) {
+            Path file = SegmentName.path(path, base, SegmentName.LOG);
+            LOG.warn("{} is an older copy, with records that were truncated since. It counts as lost", file);
+            disk.rename(file, SegmentName.path(path, base, SegmentName.UNREPAIRED));
+            MissingRecords.mark(disk, path, base);
+            disk.syncDirectory(path);
+        }
+        return entry;
     }
 
     /** Adds the segments that stand for lost ones to the base offsets, and returns the entry to recover from. */

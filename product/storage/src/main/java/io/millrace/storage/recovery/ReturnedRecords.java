@@ -10,47 +10,96 @@ import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableSet;
 import org.apache.kafka.common.utils.Utils;
 
 /**
- * Detects an older copy of a log's directory with records that were truncated since. Under the leader epochs of the checkpoint, no
- * leader could tell them from the committed records at their offsets.
+ * Detects older copies of a log's files with records that were truncated since. Under the leader epochs of the checkpoint, no leader
+ * could tell them from the committed records at their offsets.
  *
- * <p>A truncation starts a new segment. So such records either start the last segment before the recovery point, or lie in a segment
- * that recovery reads anyway.
+ * <p>A truncation starts a new segment. So such records either start a segment before the recovery point, or lie in a segment that
+ * recovery reads anyway. The epoch of a batch lies outside its checksum: a single wrong one may be a flipped bit, which a check finds.
  */
-final class ReturnedRecords {
-    private ReturnedRecords() {}
+public final class ReturnedRecords {
+    private final Disk disk;
+    private final Path log;
+    private final NavigableSet<Long> bases;
+    private final LeaderEpochs epochs;
+    private final long recoveryOffset;
 
-    /** The epoch of a batch lies outside its checksum. If the directory's own file confirms the checkpoint, another one is damage. */
-    static boolean areIn(Disk disk, Path log, NavigableSet<Long> bases, Checkpoint.Point point) throws IOException {
-        Long base = bases.lower(point.recoveryPoint().offset());
-        if (base == null) {
+    /** @param bases the base offsets of the log's segments */
+    public ReturnedRecords(Disk disk, Path log, NavigableSet<Long> bases, Checkpoint.Point point) {
+        this.disk = disk;
+        this.log = log;
+        this.recoveryOffset = point.recoveryPoint().offset();
+        this.bases = bases.headSet(recoveryOffset, false);
+        this.epochs = point.epochs();
+    }
+
+    /** The offset and the leader epoch of a batch. */
+    private record Stamp(long offset, int epoch) {}
+
+    /** Whether the whole directory is such a copy. Then its own list of epochs differs from the checkpoint too. */
+    public boolean areWholeDirectory() throws IOException {
+        if (bases.isEmpty()) {
             return false;
         }
         try {
             LeaderEpochs listed = listedEpochs(disk, log);
-            if (listed.equals(point.epochs())) {
-                return false;
-            }
-            try (FileChannel file = disk.openToRead(SegmentName.path(log, base, SegmentName.LOG))) {
-                BatchCursor first = new BatchCursor(file, 0, Math.toIntExact(file.size()), 0);
-                return first.next()
-                        && first.baseOffset() < point.recoveryPoint().offset()
-                        && point.epochs()
-                                .epochAt(first.baseOffset())
-                                .filter(epoch -> epoch != first.leaderEpoch())
-                                .filter(epoch -> !listed.epochAt(first.baseOffset())
-                                        .orElse(-1)
-                                        .equals(epoch))
-                                .isPresent();
-            }
+            return !listed.equals(epochs)
+                    && firstBatches(bases.last()).stream()
+                            .limit(1)
+                            .anyMatch(first -> isForeign(first)
+                                    && !listed.epochAt(first.offset()).equals(epochs.epochAt(first.offset())));
         } catch (IOException e) {
             if (DiskFault.mayPass(e)) {
                 throw e;
             }
-            return false; // a check finds the unreadable range
+            return false; // without the list, the segments are judged one by one
+        }
+    }
+
+    /**
+     * Returns the base offsets of such copies among current files. They begin where a leader epoch starts, and have another one.
+     * Elsewhere a lower epoch proves nothing, because Kafka has written logs with falling epochs.
+     */
+    List<Long> segments() throws IOException {
+        List<Long> returned = new ArrayList<>();
+        boolean followsReturned = false;
+        for (long base : bases) {
+            List<Stamp> first = followsReturned || epochs.risesAt(base) ? firstBatches(base) : List.of();
+            followsReturned = !first.isEmpty()
+                    && first.getFirst().offset() == base
+                    && first.stream().allMatch(this::isForeign);
+            if (followsReturned) {
+                returned.add(base);
+            }
+        }
+        return returned;
+    }
+
+    private boolean isForeign(Stamp batch) {
+        return batch.offset() < recoveryOffset
+                && batch.epoch() >= 0
+                && epochs.epochAt(batch.offset()).orElse(batch.epoch()) != batch.epoch();
+    }
+
+    /** Returns the first two batches of a segment, as far as it has them. */
+    private List<Stamp> firstBatches(long base) throws IOException {
+        List<Stamp> stamps = new ArrayList<>();
+        try (FileChannel file = disk.openToRead(SegmentName.path(log, base, SegmentName.LOG))) {
+            BatchCursor batch = new BatchCursor(file, 0, Math.toIntExact(file.size()), 0);
+            while (stamps.size() < 2 && batch.next() && (stamps.isEmpty() || batch.baseOffset() < recoveryOffset)) {
+                stamps.add(new Stamp(batch.baseOffset(), batch.leaderEpoch()));
+            }
+            return stamps;
+        } catch (IOException e) {
+            if (DiskFault.mayPass(e)) {
+                throw e;
+            }
+            return List.of(); // a check finds the unreadable range
         }
     }
 

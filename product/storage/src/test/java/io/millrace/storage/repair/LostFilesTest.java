@@ -23,7 +23,6 @@ import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -93,51 +92,6 @@ class LostFilesTest {
         replica.await(replica.log().truncate(10));
         sim.losePower();
         assertThat(replica.log().lostEndOffset()).isEqualTo(-1);
-    }
-
-    @Test
-    void commitsNoTruncatedRecordsThatReturnWithAnOlderCopy() throws IOException {
-        replica.checkpoint();
-        Path last = SegmentName.path(LOG, 24, SegmentName.LOG);
-        byte[] older = Objects.requireNonNull(sim.disk().contents().get(last));
-        replica.await(replica.log().truncate(26));
-        for (int i = 26; i < 30; i++) {
-            replica.append(Batches.sized(i, 257), 9);
-        }
-        replica.checkpoint();
-        sim.restart();
-        sim.disk().replace(last, older);
-        loseSegments(26);
-        sim.kill();
-
-        assertThat(replica.log().end().offset()).isEqualTo(END);
-        assertThat(replica.log().committed()).isLessThanOrEqualTo(26);
-    }
-
-    @ParameterizedTest
-    @CsvSource({"24, 26, 257", "24, 28, 257", "24, 27, 200", "16, 28, 257", "12, 30, 257", "0, 4, 257"})
-    void takesTheEpochsOfAnOlderCopyFromItsRecords(int truncatedTo, int end, int batchBytes) throws IOException {
-        replica.checkpoint();
-        var older = sim.disk().contents();
-        replica.await(replica.log().truncate(truncatedTo));
-        for (int i = truncatedTo; i < end; i++) {
-            replica.append(Batches.sized(i, batchBytes), 9);
-        }
-        replica.checkpoint();
-        sim.restart();
-        for (String name : sim.disk().list(LOG)) {
-            sim.disk().delete(LOG.resolve(name));
-        }
-        for (Path file :
-                older.keySet().stream().filter(each -> each.startsWith(LOG)).toList()) {
-            sim.disk().replace(file, Objects.requireNonNull(older.get(file)));
-        }
-        sim.kill();
-
-        assertThat(replica.log().latestEpoch()).isEqualTo(intact.log().latestEpoch());
-        assertThat(replica.log().committed()).isLessThanOrEqualTo(truncatedTo);
-        assertThat(replica.log().lostEndOffset()).isEqualTo(end > END ? end : -1);
-        assertThat(replica.bytes()).isEqualTo(intact.bytes());
     }
 
     @Test

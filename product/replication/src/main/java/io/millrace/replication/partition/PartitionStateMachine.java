@@ -105,6 +105,9 @@ final class PartitionStateMachine {
 
     private int truncations;
 
+    /** The log start offset when the running truncation began. No record before it can be lost. */
+    private long startBeforeTruncation;
+
     /** Changes of the log start offset that are not durable yet, and the offset before the first of them. */
     private int pendingLogStarts;
 
@@ -503,6 +506,7 @@ final class PartitionStateMachine {
         boolean mayTruncate = role instanceof Follower || status.isIncomplete();
         if (log != null && mayTruncate && leaderAndEpoch.leaderEpoch() == leaderEpoch) {
             truncations++;
+            startBeforeTruncation = log.logStartOffset();
             pauseAppends();
         } else {
             effects.add(new Refuse(Errors.FENCED_LEADER_EPOCH));
@@ -511,7 +515,7 @@ final class PartitionStateMachine {
 
     /** The log also reports this when it has opened itself again because of a damaged file. */
     private void truncated(LogPosition end) {
-        if (offsets.committed().offset() > end.offset()) {
+        if (offsets.committed().offset() > Math.max(end.offset(), startBeforeTruncation)) {
             effects.add(new WarnOfLostRecords(end.offset(), offsets.committed().offset()));
         }
         LogView open = log;
@@ -526,6 +530,7 @@ final class PartitionStateMachine {
 
     private void endTruncation() {
         truncations--;
+        startBeforeTruncation = 0;
         takeRole(leaderAndEpoch);
         resumeAppends();
     }

@@ -219,6 +219,7 @@ final class Transcript {
             case "truncate" -> step(new TruncationRequested(line.number("epoch", epoch)));
             case "truncated" -> truncated(line.number());
             case "delete-before" -> deleteBefore(line.number());
+            case "follow-start" -> advanceStart(line.number());
             case "report" -> report(line);
             case "force" -> step(new ComparisonForced());
             case "applied" -> applied();
@@ -318,10 +319,14 @@ final class Transcript {
         step(new TruncationEnded());
     }
 
-    private void deleteBefore(long offset) {
+    private void advanceStart(long offset) {
         step(new LogStartAdvancing());
         log.startOffset = offset;
         step(new LogStartAdvanced());
+    }
+
+    private void deleteBefore(long offset) {
+        advanceStart(offset);
         step(new RecordsDeleted(offset, new Deletion(offset)));
     }
 

@@ -7,9 +7,12 @@ import io.millrace.storage.log.SealedSegments.Sealed;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Set;
 
 /**
  * Combines the records that say which files a log should have: its entry in the checkpoint, its {@link SealedSegments}, and the
@@ -38,6 +41,30 @@ final class ExpectedFiles {
                                         .deletedTo(saved.start().offset())
                                         .evictedTo(saved.start().localOffset())
                                 : entry.start());
+    }
+
+    /**
+     * Returns the segments that the last compaction has merged into others, and that are back among current files. Their
+     * tombstones and transaction markers may be gone. An older copy of all files is consistent, and has none.
+     *
+     * @param left the base offsets that this compaction has left
+     */
+    static List<Long> mergedByCompaction(
+            NavigableSet<Long> bases, SealedSegments saved, long compactedTo, List<Long> left) {
+        if (left.isEmpty() || saved.segments().isEmpty()) {
+            return List.of();
+        }
+        long listedEnd = saved.segments().getLast().endOffset();
+        Set<Long> listed = new HashSet<>(Set.of(listedEnd));
+        saved.segments().forEach(each -> listed.add(each.baseOffset()));
+        boolean isListOlder = saved.compactedTo() < compactedTo;
+        if (isListOlder && left.stream().noneMatch(base -> base > listedEnd && bases.contains(base))) {
+            return List.of();
+        }
+        Set<Long> current = new HashSet<>(left);
+        return bases.subSet(left.getFirst(), left.getLast()).stream()
+                .filter(base -> base <= listedEnd && !current.contains(base) && listed.contains(base) == isListOlder)
+                .toList();
     }
 
     SealedSegments saved() {

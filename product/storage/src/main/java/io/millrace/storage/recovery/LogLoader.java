@@ -154,8 +154,11 @@ public final class LogLoader {
     private NavigableSet<Long> load(Checkpoint.Point entry) throws IOException {
         List<String> names = SegmentSwap.recover(disk, path);
         NavigableSet<Long> bases = SegmentName.offsetsOf(names, SegmentName.LOG);
+        SealedSegments saved = SealedSegments.read(disk, path);
+        Checkpoint.Point applicable = applicablePart(entry, saved, bases);
+        names = deletedSegments ? disk.list(path) : names;
         transactionIndexes.addAll(SegmentName.offsetsOf(names, SegmentName.TXN_INDEX));
-        Checkpoint.Point point = compareFiles(applicablePart(entry, bases), names, bases);
+        Checkpoint.Point point = compareFiles(applicable, saved, names, bases);
         deleteStrayFiles(names, bases);
         markedIncomplete = IncompleteProducers.offsetIn(names);
         recoveryPoint = point.recoveryPoint();
@@ -174,30 +177,49 @@ public final class LogLoader {
 
     /**
      * Of an entry that describes other records than the directory has, only the start and the end of the log count. Single segments
-     * with other records are kept under another name, and count as lost.
+     * with other records are kept under another name, and count as lost unless a current segment has their place.
      */
-    private Checkpoint.Point applicablePart(Checkpoint.Point entry, NavigableSet<Long> bases) throws IOException {
+    private Checkpoint.Point applicablePart(Checkpoint.Point entry, SealedSegments saved, NavigableSet<Long> bases)
+            throws IOException {
         ReturnedRecords returned = new ReturnedRecords(disk, path, bases, entry);
         if (returned.areWholeDirectory()) {
             LOG.warn("{} is an older copy, with records that were truncated since. Reading all of it", path);
             return Checkpoint.NOTHING_KNOWN.startingAt(entry.start()).withLostEnd(entry.lostBehind(-1));
         }
-        for (long base : returned.segments()) {
+        Set<Long> outdated = new TreeSet<>(returned.segments());
+        for (long base : ExpectedFiles.mergedByCompaction(
+                bases,
+                saved,
+                volume.cleanedOffsets().changedTo(partition),
+                volume.cleanedOffsets().compactedSegments(partition))) {
+            if (returned.hasBatches(base)) {
+                outdated.add(base);
+            }
+        }
+        for (long base : outdated) {
             Path file = SegmentName.path(path, base, SegmentName.LOG);
-            LOG.warn("{} is an older copy, with records that were truncated since. It counts as lost", file);
-            disk.rename(file, SegmentName.path(path, base, SegmentName.UNREPAIRED));
-            MissingRecords.mark(disk, path, base);
+            if (returned.isOverlapped(base)) {
+                Path kept = keep(base);
+                LOG.warn("{} is an older copy, and another segment has its offsets. It is moved to {}", file, kept);
+                deleteSegment(base);
+                bases.remove(base);
+            } else {
+                LOG.warn("{} is a copy from before a truncation or a compaction. It counts as lost", file);
+                disk.rename(file, SegmentName.path(path, base, SegmentName.UNREPAIRED));
+                MissingRecords.mark(disk, path, base);
+            }
             disk.syncDirectory(path);
         }
         return entry;
     }
 
     /** Adds the segments that stand for lost ones to the base offsets, and returns the entry to recover from. */
-    private Checkpoint.Point compareFiles(Checkpoint.Point entry, List<String> names, NavigableSet<Long> bases)
+    private Checkpoint.Point compareFiles(
+            Checkpoint.Point entry, SealedSegments saved, List<String> names, NavigableSet<Long> bases)
             throws IOException {
         expected = new ExpectedFiles(
                 entry.startingAt(raised(entry.start(), StartMark.offsetIn(names))),
-                SealedSegments.read(disk, path),
+                saved,
                 volume.cleanedOffsets().changedTo(partition),
                 bases);
         volume.cleanedOffsets().restore(partition, expected.compactedTo());
@@ -388,17 +410,21 @@ public final class LogLoader {
 
     /** A power failure can leave segments behind the log's end. So can a faulty disk, and then their records were acknowledged. */
     private void putAside(long base) throws IOException {
-        Path file = SegmentName.path(path, base, SegmentName.LOG);
-        if (disk.size(file) > 0) {
-            Path directory =
-                    ReturnedLogs.directoryOf(volume, partition.topicId()).resolve(LogNames.of(partition));
-            Path kept = DamagedFiles.pathOf(directory, base, volume.nowMs());
+        if (disk.size(SegmentName.path(path, base, SegmentName.LOG)) > 0) {
+            Path kept = keep(base);
             LOG.warn("The log ends at {}, so its segment at {} is moved to {}", endOffset, base, kept);
-            DirectoryCreation.create(disk, directory);
-            disk.rename(file, kept);
-            disk.syncDirectory(directory);
         }
         deleteSegment(base);
+    }
+
+    /** Moves a segment's file to the returned logs, and returns its new path. */
+    private Path keep(long base) throws IOException {
+        Path directory = ReturnedLogs.directoryOf(volume, partition.topicId()).resolve(LogNames.of(partition));
+        Path kept = DamagedFiles.pathOf(directory, base, volume.nowMs());
+        DirectoryCreation.create(disk, directory);
+        disk.rename(SegmentName.path(path, base, SegmentName.LOG), kept);
+        disk.syncDirectory(directory);
+        return kept;
     }
 
     private void deleteSegment(long base) throws IOException {

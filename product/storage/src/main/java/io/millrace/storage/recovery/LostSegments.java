@@ -148,8 +148,8 @@ final class LostSegments {
     private void markEnd(Segment segment, long next, int listedSize) throws IOException {
         long base = segment.baseOffset();
         SegmentEnd end = SegmentEnd.scan(disk, segment, next);
-        if (end.offset() == next && end.position() == listedSize) {
-            repeatTruncation(segment, listedSize);
+        if (end.offset() == next && (end.position() == listedSize || hasTruncatedBatchAt(segment, end))) {
+            repeatTruncation(segment, end.position());
         }
         if (end.offset() >= Math.min(next, point.flushedOffset())) {
             return;
@@ -165,9 +165,21 @@ final class LostSegments {
         }
     }
 
+    /** Whether the batch behind the end continues the segment in another leader epoch than the log. The list may be as old as the file. */
+    private boolean hasTruncatedBatchAt(Segment segment, SegmentEnd end) throws IOException {
+        ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
+        return end.position() <= segment.sizeInBytes() - header.capacity()
+                && segment.log().using(channel -> Reads.fully(channel, header, end.position()))
+                && RecordBatchFormat.baseOffset(header, 0) == end.offset()
+                && point.epochs()
+                        .epochAt(end.offset())
+                        .filter(epoch -> epoch != RecordBatchFormat.leaderEpoch(header, 0))
+                        .isPresent();
+    }
+
     /** An older version of a file has bytes that a truncation has removed. The next segment has their offsets. */
     private void repeatTruncation(Segment segment, int size) throws IOException {
-        LOG.warn("Truncating {} to its recorded size of {} bytes", segment.log().path(), size);
+        LOG.warn("Truncating {} to {} bytes again", segment.log().path(), size);
         try (FileChannel file = disk.openToWrite(segment.log().path())) {
             file.truncate(size);
             file.force(true);

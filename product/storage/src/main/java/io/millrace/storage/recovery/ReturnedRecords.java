@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -49,7 +50,7 @@ public final class ReturnedRecords {
         try {
             LeaderEpochs listed = listedEpochs(disk, log);
             return !listed.equals(epochs)
-                    && firstBatches(bases.last()).stream()
+                    && firstBatches(bases.last(), 0).stream()
                             .limit(1)
                             .anyMatch(first -> isForeign(first)
                                     && !listed.epochAt(first.offset()).equals(epochs.epochAt(first.offset())));
@@ -62,22 +63,78 @@ public final class ReturnedRecords {
     }
 
     /**
-     * Returns the base offsets of such copies among current files. They begin where a leader epoch starts, and have another one.
-     * Elsewhere a lower epoch proves nothing, because Kafka has written logs with falling epochs.
+     * Returns the base offsets of such copies among current files. Their wrong epochs begin with the segment. A run of lower epochs
+     * that begins within a segment, or lasts to the end of the log, proves nothing unless an epoch should start there: the
+     * checkpoint's epoch can be too high, if recovery has read it from a damaged batch.
      */
     List<Long> segments() throws IOException {
         List<Long> returned = new ArrayList<>();
-        boolean followsReturned = false;
+        List<Long> run = new ArrayList<>();
+        boolean isProven = false;
+        boolean beginsWithSegment = false;
         for (long base : bases) {
-            List<Stamp> first = followsReturned || epochs.risesAt(base) ? firstBatches(base) : List.of();
-            followsReturned = !first.isEmpty()
-                    && first.getFirst().offset() == base
-                    && first.stream().allMatch(this::isForeign);
-            if (followsReturned) {
-                returned.add(base);
+            if (!startsWithForeign(base)) {
+                if (!run.isEmpty() && hasBatches(base)) {
+                    returned.addAll(isProven || beginsWithSegment ? run : List.of());
+                    run.clear();
+                }
+                continue;
+            }
+            if (run.isEmpty() || (!isProven && epochs.risesAt(base))) {
+                returned.addAll(beginsWithSegment ? run : List.of());
+                run.clear();
+                isProven = epochs.risesAt(base);
+                beginsWithSegment = !isProven && followsCurrentBatch(base);
+            }
+            run.add(base);
+        }
+        returned.addAll(isProven ? run : List.of());
+        return returned;
+    }
+
+    /** Whether the previous segment has a current batch at or behind a base offset. */
+    boolean isOverlapped(long base) throws IOException {
+        return lastBatchBefore(base)
+                .filter(last -> last.offset() >= base && !isForeign(last))
+                .isPresent();
+    }
+
+    /** Whether a segment has a batch, and is no placeholder for lost records. */
+    boolean hasBatches(long base) throws IOException {
+        return !firstBatches(base, 0).isEmpty();
+    }
+
+    private boolean startsWithForeign(long base) throws IOException {
+        long knownFrom =
+                epochs.starts().isEmpty() ? 0 : epochs.starts().getFirst().offset();
+        Long next = bases.higher(base);
+        if (next != null && next <= knownFrom) {
+            return false;
+        }
+        // The search for the log start can be long. It pays only if deleted segments are back.
+        List<Stamp> first = firstBatches(base, base == bases.first() ? 0 : knownFrom);
+        return !first.isEmpty() && first.stream().allMatch(this::isForeign);
+    }
+
+    private boolean followsCurrentBatch(long base) throws IOException {
+        return lastBatchBefore(base).filter(last -> !isForeign(last)).isPresent();
+    }
+
+    /** Reads all headers of the nearest earlier segment that has batches. */
+    private Optional<Stamp> lastBatchBefore(long base) throws IOException {
+        for (long earlier : bases.headSet(base, false).descendingSet()) {
+            Optional<Stamp> last = read(earlier, Optional.empty(), batch -> {
+                Stamp stamp = null;
+                while (batch.next()) {
+                    stamp = new Stamp(batch.baseOffset(), batch.leaderEpoch());
+                }
+                return Optional.ofNullable(stamp);
+            });
+            if (last.isPresent()) {
+                return last;
             }
         }
-        return returned;
+        return Optional.empty();
     }
 
     private boolean isForeign(Stamp batch) {
@@ -86,20 +143,31 @@ public final class ReturnedRecords {
                 && epochs.epochAt(batch.offset()).orElse(batch.epoch()) != batch.epoch();
     }
 
-    /** Returns the first two batches of a segment, as far as it has them. */
-    private List<Stamp> firstBatches(long base) throws IOException {
-        List<Stamp> stamps = new ArrayList<>();
-        try (FileChannel file = disk.openToRead(SegmentName.path(log, base, SegmentName.LOG))) {
-            BatchCursor batch = new BatchCursor(file, 0, Math.toIntExact(file.size()), 0);
-            while (stamps.size() < 2 && batch.next() && (stamps.isEmpty() || batch.baseOffset() < recoveryOffset)) {
-                stamps.add(new Stamp(batch.baseOffset(), batch.leaderEpoch()));
+    /** Returns the first batch of a segment from an offset on, and the second one if the first is foreign. */
+    private List<Stamp> firstBatches(long base, long from) throws IOException {
+        return read(base, List.of(), batch -> {
+            List<Stamp> stamps = new ArrayList<>();
+            while ((stamps.isEmpty() || (stamps.size() == 1 && isForeign(stamps.getFirst()))) && batch.next()) {
+                if (batch.baseOffset() >= from && (stamps.isEmpty() || batch.baseOffset() < recoveryOffset)) {
+                    stamps.add(new Stamp(batch.baseOffset(), batch.leaderEpoch()));
+                }
             }
             return stamps;
+        });
+    }
+
+    private interface HeaderReader<T> {
+        T read(BatchCursor batch) throws IOException;
+    }
+
+    private <T> T read(long base, T ifUnreadable, HeaderReader<T> reader) throws IOException {
+        try (FileChannel file = disk.openToRead(SegmentName.path(log, base, SegmentName.LOG))) {
+            return reader.read(new BatchCursor(file, 0, Math.toIntExact(file.size()), 0));
         } catch (IOException e) {
             if (DiskFault.mayPass(e)) {
                 throw e;
             }
-            return List.of(); // a check finds the unreadable range
+            return ifUnreadable; // a check finds the unreadable range
         }
     }
 

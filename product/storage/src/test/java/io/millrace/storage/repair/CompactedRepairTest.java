@@ -7,9 +7,11 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.compact.CompactionStore;
+import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +20,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas get the same random records, and are compacted at different times. */
 @Tag("system")
@@ -101,6 +105,41 @@ class CompactedRepairTest {
             assertRight(damaged, seed);
         }
         assertThat(merges).isGreaterThan(SEEDS / 5);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", SegmentName.LOG})
+    void segmentsFromBeforeACompactionReviveNoAbortedRecord(String returnedSuffix) throws IOException {
+        replicas.addAll(List.of(new Replica(1, CONFIG), new Replica(2, CONFIG)));
+        Replica replica = replicas.getFirst();
+        for (int i = 0; i < 20; i++) {
+            append(Replica.transactional(7, i, "aborted" + i, "v"));
+        }
+        replica.checkpoint();
+        Map<Path, byte[]> older = replica.sim().disk().contents();
+        append(Batches.marker(7, 0, false, 1_000_000));
+        for (int i = 0; i < 4; i++) {
+            append(Batches.keyed(1_000_000, "k" + i, "v".repeat(400)));
+            expected.put("k" + i, "v".repeat(400));
+            for (Replica each : replicas) {
+                each.pass(Duration.ofSeconds(2));
+                each.compact();
+            }
+        }
+        replica.checkpoint();
+        replica.sim().restart();
+        for (Map.Entry<Path, byte[]> file : older.entrySet()) {
+            if (file.getKey().startsWith("/a/data/topics/t-0")
+                    && file.getKey().toString().endsWith(returnedSuffix)) {
+                replica.sim().disk().replace(file.getKey(), file.getValue());
+            }
+        }
+        replica.sim().kill();
+
+        assertThat(replica.damage()).isNotEmpty();
+        replica.repairFrom(replicas.getLast());
+        replica.sim().restart();
+        assertRight(replica, 1);
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
@@ -99,6 +100,41 @@ class ReturnedRecordsTest {
         returnDirectory();
 
         assertEndsWithTheRecordsOfTheLeader();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, 257", "12, 257", "15, 257", "4, 200", "12, 200", "15, 200", "16, 200", "12, 400"})
+    void findsOlderFilesThatAreCopiedOverCurrentOnes(int from, int batchBytes) throws IOException {
+        replace(new Replacement(from, 50, batchBytes), 50);
+        sim.restart();
+        returnFiles(_ -> true);
+        sim.kill();
+
+        assertEndsWithTheRecordsOfTheLeader();
+    }
+
+    @Test
+    void findsAnOlderSegmentInTheMiddleOfAnEpoch() throws IOException {
+        replace(new Replacement(8, 50, 257), 50);
+        sim.restart();
+        returnFiles(SegmentName.path(LOG, 16, SegmentName.LOG)::equals);
+        sim.kill();
+
+        assertEndsWithTheRecordsOfTheLeader();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "0, 20", "4, 0"})
+    void keepsSegmentsThatWereWrittenWithFallingEpochs(int before, int after) throws IOException {
+        for (int i = 0; i < before + 20 + after; i++) {
+            replica.append(Batches.sized(i, 257), i < before || i >= before + 20 ? (END - 1) / 6 : 1);
+        }
+        replica.checkpoint();
+        ByteBuffer written = replica.bytes();
+        sim.restart();
+
+        assertThat(replica.log().damage()).isEmpty();
+        assertThat(replica.bytes()).isEqualTo(written);
     }
 
     @Test

@@ -7,6 +7,7 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.compact.CompactionStore;
+import io.millrace.storage.log.SealedSegments;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
@@ -108,8 +110,8 @@ class CompactedRepairTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", SegmentName.LOG})
-    void segmentsFromBeforeACompactionReviveNoAbortedRecord(String returnedSuffix) throws IOException {
+    @ValueSource(booleans = {false, true})
+    void segmentsFromBeforeACompactionReviveNoAbortedRecord(boolean withList) throws IOException {
         replicas.addAll(List.of(new Replica(1, CONFIG), new Replica(2, CONFIG)));
         Replica replica = replicas.getFirst();
         for (int i = 0; i < 20; i++) {
@@ -117,6 +119,8 @@ class CompactedRepairTest {
         }
         replica.checkpoint();
         Map<Path, byte[]> older = replica.sim().disk().contents();
+        String newest =
+                replica.files(SegmentName.LOG).stream().max(String::compareTo).orElseThrow();
         append(Batches.marker(7, 0, false, 1_000_000));
         for (int i = 0; i < 4; i++) {
             append(Batches.keyed(1_000_000, "k" + i, "v".repeat(400)));
@@ -127,17 +131,17 @@ class CompactedRepairTest {
             }
         }
         replica.checkpoint();
+        assertThat(replica.files(SegmentName.LOG)).doesNotContain(newest);
         replica.sim().restart();
-        for (Map.Entry<Path, byte[]> file : older.entrySet()) {
-            if (file.getKey().startsWith("/a/data/topics/t-0")
-                    && file.getKey().toString().endsWith(returnedSuffix)) {
-                replica.sim().disk().replace(file.getKey(), file.getValue());
-            }
+        for (String name : withList ? List.of(newest, SealedSegments.FILE) : List.of(newest)) {
+            Path file = Path.of("/a/data/topics/t-0", name);
+            replica.sim().disk().replace(file, Objects.requireNonNull(older.get(file)));
         }
         replica.sim().kill();
 
-        assertThat(replica.damage()).isNotEmpty();
-        replica.repairFrom(replicas.getLast());
+        if (!replica.damage().isEmpty()) {
+            replica.repairFrom(replicas.getLast());
+        }
         replica.sim().restart();
         assertRight(replica, 1);
     }

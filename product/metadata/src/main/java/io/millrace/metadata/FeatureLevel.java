@@ -55,6 +55,9 @@ public final class FeatureLevel {
     /** ACLs for groups of users. Dead letters are written with the permissions of the user that has directed them. */
     public static final int USER_GROUPS = IDENTITIES;
 
+    /** The controller takes over the reassignments of a topic that is undeleted. */
+    public static final int RESTORED_MOVES = IDENTITIES;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.

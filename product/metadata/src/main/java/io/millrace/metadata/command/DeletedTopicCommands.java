@@ -1,5 +1,10 @@
 package io.millrace.metadata.command;
 
+import io.millrace.metadata.PartitionImage;
+import static io.millrace.metadata.PartitionChangeBuilder.without;
+import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.DeletedTopics;
@@ -99,8 +104,28 @@ final class DeletedTopicCommands {
         ImageBuilder next = ImageBuilder.of(image)
                 .configs(resource(name), kept.configs())
                 .deleted(image.deleted().without(kept.id()).with(id, deletions));
-        return next.topic(new TopicImage(name, id, DeletedReplicas.restored(next.image(), kept, name)))
-                .done();
+        TopicImage topic = new TopicImage(name, id, DeletedReplicas.restored(next.image(), kept, name));
+        next.topic(topic);
+        if (image.featureLevel() >= FeatureLevel.RESTORED_MOVES) {
+            next.moves(all -> withRemainingMoves(all, topic));
+        }
+        return next.done();
+    }
+
+    /**
+     * A reassignment that the deletion could not cancel goes on as a repair. So the controller cancels or finishes it, and replaces
+     * a broker of it that is lost.
+     */
+    private static MoveImage withRemainingMoves(MoveImage moves, TopicImage topic) {
+        MoveImage all = moves;
+        for (int index = 0; index < topic.partitions().size(); index++) {
+            PartitionImage partition = topic.partitions().get(index);
+            if (partition.isReassigning()) {
+                List<Integer> original = without(partition.replicas(), partition.reassignment().adding());
+                all = all.withMove(topic.id(), index, new AutomaticMove(MoveKind.REPAIR, original));
+            }
+        }
+        return all;
     }
 
     static Kept require(ClusterImage image, Uuid id) {

@@ -103,6 +103,21 @@ class ReplicaRebuildTest {
     }
 
     @Test
+    void revisesAMoveThatADeletionCouldNotCancel() {
+        Uuid topic = cluster.image.topic("t").orElseThrow().id();
+        cluster.move(MoveKind.BALANCE, 0, List.of(0, 1, 5));
+        cluster.stop(0, 1, 2);
+        cluster.apply(new KeepDeletedTopic(topic, 0, Long.MAX_VALUE));
+        List.of(0, 1, 2).forEach(cluster::start);
+        cluster.apply(new RestoreTopic(topic, "t", topic));
+        assertThat(cluster.partition(0).isReassigning()).isTrue();
+
+        loseBroker(5);
+
+        assertThat(cluster.partition(0).replicas()).containsExactly(0, 1, 2);
+    }
+
+    @Test
     void cancellationDropsTheFinishedCopyOfAnEarlierTarget() {
         cluster.move(MoveKind.BALANCE, 0, List.of(0, 3, 4));
         cluster.stop(4);

@@ -1,5 +1,7 @@
 package io.millrace.simulation.check;
 
+import java.util.Set;
+import java.util.HashSet;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RemotePartition;
@@ -42,6 +44,10 @@ public final class RemoteChecker {
     /** All records that were ever uploaded, by offset. */
     private final Map<Long, ReadRecord> uploaded = new HashMap<>();
 
+    /** Objects that were written before their pointer was replaced. A former leader can write others after their sweep. */
+    private final Set<String> writtenInTime = new HashSet<>();
+
+    private long pointerVersion = -1;
     private long imageVersion;
     private RemoteLog checked = RemoteLog.NONE;
 
@@ -64,6 +70,10 @@ public final class RemoteChecker {
             if (!pointer.equals(checked)) {
                 checkRecords(pointer, checked.endOffset());
                 checked = pointer;
+                objects.keys().stream()
+                        .filter(key -> ObjectNames.parse(key).orElseThrow().baseVersion() >= pointerVersion)
+                        .forEach(writtenInTime::add);
+                pointerVersion = image.remote().topic(topicId).map(remote -> remote.versionOf(index)).orElse(-1L);
             }
         }
         for (SimulatedHost host : cluster.hosts()) {
@@ -177,6 +187,7 @@ public final class RemoteChecker {
         for (String key : objects.keys()) {
             ObjectNames.Parsed name = ObjectNames.parse(key).orElseThrow();
             if (key.startsWith(remote.folder(index))
+                    && writtenInTime.contains(key)
                     && name.baseVersion() < remote.versionOf(index)
                     && !reader.refersTo(key, name.endOffset())
                     && !mayBeOnlyCopy(key, name)) {

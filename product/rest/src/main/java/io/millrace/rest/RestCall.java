@@ -1,13 +1,10 @@
 package io.millrace.rest;
 
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.formats.registry.RegistryResponse;
-import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.http.HttpCall;
 import io.millrace.http.HttpLogins;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.network.user.UserRequests;
-import io.millrace.security.admission.JsonCost;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 
@@ -28,12 +25,7 @@ public record RestCall(
 
     /** The cluster's schema registry, with the user's permissions. Its methods block, and charge the request for parsing what they fetch. */
     public RegistryClient registry() {
-        RegistryTransport registry = sources.registry().apply(requests.access());
-        return new RegistryClient(request -> {
-            RegistryResponse response = registry.send(request);
-            http.memory().use(JsonCost.ofSchema(response.body()));
-            return response;
-        });
+        return new RegistryClient(sources.registry().apply(requests.access()), http.memory()::useForSchema);
     }
 
     /** Runs work that may block in the pool of the port, and counts its CPU time for the user's quota. */

@@ -10,7 +10,6 @@ import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.security.acl.ClientAccess;
 import io.millrace.security.admission.Charge;
-import io.millrace.security.admission.JsonCost;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -28,11 +27,8 @@ record UserRegistry(ConsoleSources sources, ClientAccess access, Charge memory) 
     /** Charges the request for parsing what it fetches. */
     RegistryClient client() {
         Optional<ExternalRegistryGuard> external = external();
-        return new RegistryClient(request -> {
-            RegistryResponse response = external.isPresent() ? external.get().send(request) : sendToCluster(request);
-            memory.use(JsonCost.ofSchema(response.body()));
-            return response;
-        });
+        return new RegistryClient(
+                external.isPresent() ? external.get()::send : this::sendToCluster, memory::useForSchema);
     }
 
     private RegistryResponse sendToCluster(RegistryRequest request) throws IOException {

@@ -31,6 +31,20 @@ public final class RegistryClient {
         this.transport = transport;
     }
 
+    /** @param beforeParsing gets the body of each response, and may refuse it */
+    public RegistryClient(RegistryTransport transport, BodyCheck beforeParsing) {
+        this(request -> {
+            RegistryResponse response = transport.send(request);
+            beforeParsing.accept(response.body());
+            return response;
+        });
+    }
+
+    /** Sees a response before it is parsed, for example to charge a request for the memory. */
+    public interface BodyCheck {
+        void accept(String body) throws IOException;
+    }
+
     /** Encodes a subject for a path or a query. */
     public static String escape(String subject) {
         String escaped = URLEncoder.encode(subject, StandardCharsets.UTF_8).replace("+", "%20");

@@ -92,6 +92,11 @@ public final class Charge implements AutoCloseable {
         needed += amount;
     }
 
+    /** As {@link #use}, for parsing a schema or a response that contains schemas. */
+    public void useForSchema(String text) throws OverBudgetException {
+        use(JsonCost.ofSchema(text));
+    }
+
     /** As {@link #use}, also above the share. For small or negative amounts, where the request cannot turn back. */
     public void useAnyway(long amount) {
         needed += amount;

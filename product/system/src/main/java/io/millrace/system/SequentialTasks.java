@@ -15,62 +15,61 @@ import org.slf4j.LoggerFactory;
 public final class SequentialTasks {
     private static final Logger LOG = LoggerFactory.getLogger(SequentialTasks.class);
 
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Queue<Task> tasks = new ArrayDeque<>();
     private volatile boolean busy;
+
+    private record Task(Executor executor, Runnable work) {}
 
     /** Whether a task runs or waits. Work that must not overtake it has to be submitted here, too. */
     public boolean busy() {
         return busy;
     }
 
-    /** @param executor runs this task and those submitted while it is busy, if no other executor does already */
+    /** @param executor runs this task when its turn comes */
     public void run(Executor executor, Runnable task) {
         synchronized (tasks) {
-            tasks.add(task);
+            tasks.add(new Task(executor, task));
             if (busy) {
                 return;
             }
             busy = true;
         }
-        executor.execute(() -> runSome(executor));
+        executor.execute(this::runSome);
     }
 
     /** Gives up the thread after each task, so that busy partitions cannot keep all threads of the executor. */
-    private void runSome(Executor executor) {
-        for (Runnable task = next(); task != null; task = next()) {
+    private void runSome() {
+        for (Task task = next(); task != null; task = nextToRunHere()) {
             try {
-                task.run();
+                task.work().run();
             } catch (RuntimeException bug) {
                 LOG.error(
                         "Decompressing or converting a produced batch failed unexpectedly; continuing with the next",
                         bug);
             }
-            if (hasNext() && continueLater(executor)) {
-                return;
-            }
         }
     }
 
-    private boolean continueLater(Executor executor) {
+    /** Passes the next task to its executor. Returns it instead if that has stopped. */
+    private @Nullable Task nextToRunHere() {
+        Task next;
+        synchronized (tasks) {
+            next = tasks.peek();
+            busy = next != null;
+        }
         try {
-            executor.execute(() -> runSome(executor));
-            return true;
+            if (next != null) {
+                next.executor().execute(this::runSome);
+            }
+            return null;
         } catch (RejectedExecutionException stopping) {
-            return false;
+            return next();
         }
     }
 
-    private boolean hasNext() {
+    private Task next() {
         synchronized (tasks) {
-            return !tasks.isEmpty();
-        }
-    }
-
-    private @Nullable Runnable next() {
-        synchronized (tasks) {
-            Runnable task = tasks.poll();
-            busy = task != null;
-            return task;
+            return tasks.remove();
         }
     }
 }

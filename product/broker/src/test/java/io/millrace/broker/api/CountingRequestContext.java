@@ -5,9 +5,11 @@ import java.net.InetAddress;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 
 /** A request context that counts the references to the buffer of the request. */
 public final class CountingRequestContext implements RequestContext {
+    private @Nullable Executor blocking;
     private final BrokerFixture broker;
     private final short apiVersion;
     private final String clientId;
@@ -87,7 +89,12 @@ public final class CountingRequestContext implements RequestContext {
 
     @Override
     public Executor blocking() {
-        return broker.blocking;
+        return blocking == null ? broker.blocking : blocking;
+    }
+
+    public CountingRequestContext withBlocking(Executor instead) {
+        blocking = instead;
+        return this;
     }
 
     @Override

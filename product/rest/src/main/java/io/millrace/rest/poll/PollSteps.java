@@ -6,6 +6,7 @@ import io.millrace.network.user.ThrottledException;
 import io.millrace.rest.QueryParameters;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
+import io.millrace.security.admission.TaskShares;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class PollSteps {
 
     private final RestCall call;
     private final Pool pool;
+    private final Executor threads;
     private final Task task;
     private final long startNanos = System.nanoTime();
     private volatile CompletableFuture<List<Integer>> pause = new CompletableFuture<>();
@@ -57,19 +59,21 @@ public final class PollSteps {
     }
 
     /** The threads for one kind of request. */
-    public record Pool(Executor threads, RecordWatch watch, LeaderWaits waits) {
+    public record Pool(Executor threads, TaskShares shares, RecordWatch watch, LeaderWaits waits) {
         private static final int HEAP_BYTES_PER_THREAD = 32 << 20;
         private static final long OVERDUE_MS = 1_000;
 
         public static Pool named(String name, RecordWatch watch) {
             int size = Math.clamp(Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_THREAD, 4, 16);
-            return new Pool(new BlockingPool(name, size), watch, new LeaderWaits(size / 2, OVERDUE_MS));
+            return new Pool(
+                    new BlockingPool(name, size), new TaskShares(size), watch, new LeaderWaits(size / 2, OVERDUE_MS));
         }
     }
 
     public PollSteps(RestCall call, Pool pool, Task task) {
         this.call = call;
         this.pool = pool;
+        this.threads = pool.shares().of(call.requests().access(), pool.threads());
         this.task = task;
         var _ = call.http().abandoned().thenRun(() -> {
             abandoned = true;
@@ -129,7 +133,7 @@ public final class PollSteps {
     /** Starts the next step, behind those of other requests. */
     public void next() {
         retryMs = 0;
-        pool.threads().execute(() -> run(List.of()));
+        threads.execute(() -> run(List.of()));
     }
 
     /** The time until the next attempt after a failure. It doubles with each call. */
@@ -154,7 +158,7 @@ public final class PollSteps {
                     timer.cancel(false);
                     run(ready);
                 },
-                pool.threads());
+                threads);
     }
 
     private void run(List<Integer> ready) {

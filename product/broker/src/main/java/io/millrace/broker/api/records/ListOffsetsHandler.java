@@ -6,6 +6,7 @@ import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
+import io.millrace.security.admission.TaskShares;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PartitionLog.TimestampedOffset;
@@ -18,6 +19,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.IsolationLevel;
@@ -40,7 +42,8 @@ import org.apache.kafka.common.protocol.Errors;
  * <p>Without tiered storage the last two return no offset, and earliest local is the same as earliest. A search in tiered storage occupies
  * no thread while it waits, and ends with REQUEST_TIMED_OUT after the time limit (KIP-1075, version 10).
  */
-public record ListOffsetsHandler(Replicas replicas) implements ApiHandler<ListOffsetsRequestData> {
+public record ListOffsetsHandler(Replicas replicas, TaskShares searchShares)
+        implements ApiHandler<ListOffsetsRequestData> {
     private static final long LATEST = -1;
     private static final long EARLIEST = -2;
     private static final long MAX_TIMESTAMP = -3;
@@ -51,6 +54,10 @@ public record ListOffsetsHandler(Replicas replicas) implements ApiHandler<ListOf
     private static final short FIRST_VERSION_WITH_LEADER_EPOCH = 4;
     private static final short FIRST_VERSION_WITH_OFFSET_NOT_AVAILABLE = 5;
     private static final int UNKNOWN = -1;
+
+    public ListOffsetsHandler(Replicas replicas) {
+        this(replicas, new TaskShares());
+    }
 
     @Override
     public Class<ListOffsetsRequestData> requestType() {
@@ -70,12 +77,16 @@ public record ListOffsetsHandler(Replicas replicas) implements ApiHandler<ListOf
         }
         logs.whenReady(context, () -> {
             if (needsSearch(request)) {
-                context.blocking().execute(() -> complete(response, context, request));
+                searchThreads(context).execute(() -> complete(response, context, request));
             } else {
                 complete(response, context, request);
             }
         });
         return response;
+    }
+
+    private Executor searchThreads(RequestContext context) {
+        return searchShares.of(context.access(), context.blocking());
     }
 
     /** Searching a log by timestamp reads its segments, which may block. */
@@ -220,9 +231,9 @@ public record ListOffsetsHandler(Replicas replicas) implements ApiHandler<ListOf
             RequestContext context, Partition partition, PartitionLog log, long timestamp, long limitOffset) {
         try {
             if (timestamp == MAX_TIMESTAMP) {
-                return replicas.reads().maxTimestamp(log, limitOffset, context.blocking());
+                return replicas.reads().maxTimestamp(log, limitOffset, searchThreads(context));
             } else if (timestamp >= 0) {
-                return replicas.reads().firstAtOrAfter(log, timestamp, limitOffset, context.blocking());
+                return replicas.reads().firstAtOrAfter(log, timestamp, limitOffset, searchThreads(context));
             }
             return CompletableFuture.completedFuture(
                     timestamp == LATEST

@@ -20,6 +20,7 @@ import io.millrace.replication.validation.RecordBatchValidation;
 import io.millrace.replication.validation.RecordConversion;
 import io.millrace.replication.validation.RecordConversion.Converted;
 import io.millrace.replication.validation.RejectedBatch;
+import io.millrace.security.admission.TaskShares;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
@@ -56,7 +57,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private final long receivedMs;
     private final long deadlineNanos;
     private final Supplier<ClusterImage> image;
-    private final Semaphore conversionPermits;
+    private final Conversions conversions;
     private final @Nullable String transactionalId;
     private final TransactionVerifier verifier;
     private final SchemaValidations schemas;
@@ -70,12 +71,14 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
 
     private volatile boolean anyFailed;
 
-    /** @param conversionPermits limits how many batches are decompressed concurrently */
+    /** Limits how many batches are decompressed concurrently: of each user, and of all. */
+    record Conversions(TaskShares shares, Semaphore permits) {}
+
     PendingProduce(
             RequestContext context,
             ProduceBatches request,
             Supplier<ClusterImage> image,
-            Semaphore conversionPermits,
+            Conversions conversions,
             TransactionVerifier verifier,
             SchemaValidations schemas,
             UnknownProducers unknownProducers) {
@@ -90,7 +93,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         this.deadlineNanos = context.startedNanos() + TimeUnit.MILLISECONDS.toNanos(request.timeoutMs());
         this.topics = new ArrayList<>(request.topics().size());
         this.image = image;
-        this.conversionPermits = conversionPermits;
+        this.conversions = conversions;
     }
 
     /** Starts the response of the next topic. The partitions that follow belong to it. */
@@ -179,7 +182,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         boolean convert = RecordBatchValidation.needsDecompression(batch, settings, nowMs)
                 && !RecordConversion.acceptQuickly(batch, settings, nowMs);
         if (convert || partition.conversions().busy()) {
-            partition.conversions().run(context.blocking(), () -> {
+            partition.conversions().run(conversions.shares().of(context.access(), context.blocking()), () -> {
                 if (convert) {
                     convertAndAppend(append, batch, new RecordConversion(settings, nowMs));
                 } else {
@@ -207,11 +210,11 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     }
 
     private Converted convert(ByteBuffer batch, RecordConversion conversion) {
-        conversionPermits.acquireUninterruptibly();
+        conversions.permits().acquireUninterruptibly();
         try {
             return conversion.convert(batch);
         } finally {
-            conversionPermits.release();
+            conversions.permits().release();
         }
     }
 

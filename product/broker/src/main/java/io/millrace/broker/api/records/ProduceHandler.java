@@ -2,6 +2,7 @@ package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
+import io.millrace.broker.api.records.PendingProduce.Conversions;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
@@ -13,6 +14,7 @@ import io.millrace.protocol.RecordImport;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.validation.SchemaValidator;
 import io.millrace.security.acl.ClientAccess;
+import io.millrace.security.admission.TaskShares;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
@@ -39,7 +41,7 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
     /** More conversions would only take processors from the event loops. */
     private static final int CONVERSIONS_MAX = Math.max(2, Runtime.getRuntime().availableProcessors());
 
-    private final Semaphore conversionPermits = new Semaphore(CONVERSIONS_MAX);
+    private final Conversions conversions = new Conversions(new TaskShares(), new Semaphore(CONVERSIONS_MAX, true));
     private final UnknownProducers unknownProducers =
             new UnknownProducers(Runtime.getRuntime().maxMemory() / 100);
     private final Replicas replicas;
@@ -68,7 +70,7 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
     @Override
     public CompletionStage<@Nullable ApiMessage> handle(RequestContext context, ProduceBatches request) {
         PendingProduce pending =
-                new PendingProduce(context, request, image, conversionPermits, verifier, schemas, unknownProducers);
+                new PendingProduce(context, request, image, conversions, verifier, schemas, unknownProducers);
         Errors error = requestError(context.access(), request);
         for (TopicBatches topic : request.topics()) {
             pending.topic(topic);

@@ -9,6 +9,7 @@ import io.millrace.replication.validation.SchemaCheck.Verdict;
 import io.millrace.replication.validation.SchemaPass;
 import io.millrace.replication.validation.SchemaValidator;
 import io.millrace.security.acl.ClientAccess;
+import io.millrace.security.admission.TaskShares;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +33,7 @@ final class SchemaValidations {
     private static final Logger LOG = LoggerFactory.getLogger(SchemaValidations.class);
 
     private final SchemaValidator validator;
+    private final TaskShares passes = new TaskShares();
 
     private final Map<Writer, Waiting> lastWaiting = new ConcurrentHashMap<>();
 
@@ -54,13 +56,14 @@ final class SchemaValidations {
         if (rules.checksRecords()) {
             return new Validation(
                     partition,
+                    producer,
                     validator.begin(
                             partition.id().topic(),
                             rules,
                             subject -> producer.allowsOnSubject(AclOperation.READ, subject)),
                     rules.checksPayloads());
         }
-        return lastWaiting.isEmpty() ? null : new Validation(partition, null, false);
+        return lastWaiting.isEmpty() ? null : new Validation(partition, producer, null, false);
     }
 
     /** A valid batch would otherwise overtake an earlier one that the producer has to send again. */
@@ -73,11 +76,14 @@ final class SchemaValidations {
     /** The validation of one batch. */
     final class Validation {
         private final Partition partition;
+        private final ClientAccess producer;
         private final @Nullable SchemaCheck check;
         private final boolean decodesPayloads;
 
-        private Validation(Partition partition, @Nullable SchemaCheck check, boolean decodesPayloads) {
+        private Validation(
+                Partition partition, ClientAccess producer, @Nullable SchemaCheck check, boolean decodesPayloads) {
             this.partition = partition;
+            this.producer = producer;
             this.check = check;
             this.decodesPayloads = decodesPayloads;
         }
@@ -152,7 +158,9 @@ final class SchemaValidations {
 
         private CompletableFuture<Verdict> later(
                 CompletableFuture<SchemaPass> pass, ByteBuffer batch, SchemaCheck schemas) {
-            return pass.thenComposeAsync(ready -> settle(ready.complete(), batch, schemas), validator.executor())
+            return pass.thenComposeAsync(
+                            ready -> settle(ready.complete(), batch, schemas),
+                            passes.of(producer, validator.executor()))
                     .exceptionally(this::failed);
         }
 

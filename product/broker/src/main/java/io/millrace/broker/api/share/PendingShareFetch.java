@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +43,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
     private static final byte RECORD_LIMIT_MODE = 1;
 
     private final RequestContext context;
+    private final Executor threads;
     private final ShareFetchRequestData request;
     private final ShareRequests shares;
     private final Member member;
@@ -56,12 +58,14 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
 
     PendingShareFetch(
             RequestContext context,
+            Executor threads,
             ShareFetchRequestData request,
             ShareRequests shares,
             Member member,
             ShareSession session,
             int bytesMax) {
         this.context = context;
+        this.threads = threads;
         this.request = request;
         this.shares = shares;
         this.member = member;
@@ -87,7 +91,7 @@ final class PendingShareFetch extends CompletableFuture<ShareFetchResponseData> 
     /** Runs a step of the request in the blocking pool. */
     private void run(Runnable step) {
         try {
-            context.blocking().execute(() -> {
+            threads.execute(() -> {
                 try {
                     step.run();
                 } catch (RuntimeException e) {

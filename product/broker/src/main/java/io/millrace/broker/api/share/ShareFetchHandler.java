@@ -7,6 +7,7 @@ import io.millrace.broker.share.ShareSessions;
 import io.millrace.broker.share.ShareSessions.Member;
 import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.share.SharePartitionKey;
+import io.millrace.security.admission.TaskShares;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -22,8 +23,12 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param responseBytesMax {@code fetch.max.bytes} of the broker
  */
-public record ShareFetchHandler(ShareRequests shares, int responseBytesMax)
+public record ShareFetchHandler(ShareRequests shares, int responseBytesMax, TaskShares steps)
         implements ApiHandler<ShareFetchRequestData> {
+    public ShareFetchHandler(ShareRequests shares, int responseBytesMax) {
+        this(shares, responseBytesMax, new TaskShares());
+    }
+
     @Override
     public Class<ShareFetchRequestData> requestType() {
         return ShareFetchRequestData.class;
@@ -54,6 +59,7 @@ public record ShareFetchHandler(ShareRequests shares, int responseBytesMax)
         }
         PendingShareFetch fetch = new PendingShareFetch(
                 context,
+                steps.of(context.access(), context.blocking()),
                 request,
                 shares,
                 new Member(groupId, request.memberId()),

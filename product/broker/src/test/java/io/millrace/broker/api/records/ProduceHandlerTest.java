@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -225,6 +226,33 @@ class ProduceHandlerTest {
         for (int i = 0; i < 60; i++) {
             ProduceResponseData response = (ProduceResponseData) results.get(i).get(60, TimeUnit.SECONDS);
             assertThat(BrokerFixture.partitionResponse(response).baseOffset()).isEqualTo(i);
+        }
+    }
+
+    @Test
+    void passesOnlyAFewConversionsOfOneUserToThePool() throws Exception {
+        int partitions = Runtime.getRuntime().availableProcessors() + 4;
+        broker.create("t", partitions);
+        broker.configure("t", Map.of("compression.type", "gzip"));
+        var producer = broker.produceHandler();
+        var pool = new LinkedBlockingQueue<Runnable>();
+        List<CompletableFuture<@Nullable ApiMessage>> results = new ArrayList<>();
+        for (int i = 0; i < partitions; i++) {
+            var context =
+                    new CountingRequestContext(broker, (short) VERSION_WITH_NAMES, "test").withBlocking(pool::add);
+            results.add(broker.sendAsync(
+                    producer, context, BrokerFixture.produceRequest("t", i, BrokerFixture.batch("v"))));
+            context.eventLoop().submit(() -> {}).get();
+        }
+
+        assertThat(pool).hasSizeBetween(4, partitions - 1);
+
+        for (int i = 0; i < partitions; i++) {
+            pool.take().run();
+        }
+        for (var result : results) {
+            var response = (ProduceResponseData) result.get(60, TimeUnit.SECONDS);
+            assertThat(BrokerFixture.partitionResponse(response).errorCode()).isZero();
         }
     }
 

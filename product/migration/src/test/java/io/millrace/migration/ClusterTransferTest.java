@@ -1,6 +1,7 @@
 package io.millrace.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.migration.admin.Pieces;
@@ -12,11 +13,14 @@ import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.live.MigrationRun;
 import io.millrace.protocol.operation.UserGroupsReport;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -106,17 +110,69 @@ class ClusterTransferTest {
             var change = new UserGroupsReport.Change(
                     Map.of("CN=app", List.of("red")), Map.of(), List.of(), List.of("stale"));
             old.logs().admin().call(UserGroupsReport.ALTER, change);
-            List<AclBinding> acls = Stream.of("Group:red", "Group:stale")
-                    .map(group -> new AclBinding(
-                            new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
-                            new AccessControlEntry(group, "*", AclOperation.READ, AclPermissionType.ALLOW)))
-                    .toList();
+            List<AclBinding> acls = readers("Group:red", "Group:stale");
             old.logs().admin().createAcls(acls).all().get();
             backup(old, directory, ALL);
 
             assertThat(restore(fresh, directory)).contains("until 'millrace acl activate GROUP': stale.");
 
             assertThat(policies(fresh).userGroups()).isEqualTo(UserGroups.of(change.add(), List.of("stale")));
+            assertThat(policies(fresh).acls()).containsExactlyInAnyOrderElementsOf(acls);
+        }
+    }
+
+    private static List<AclBinding> readers(String... principals) {
+        return Stream.of(principals)
+                .map(principal -> new AclBinding(
+                        new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL),
+                        new AccessControlEntry(principal, "*", AclOperation.READ, AclPermissionType.ALLOW)))
+                .toList();
+    }
+
+    private static void awaitGroups(MigrationBroker cluster, UserGroups groups, List<AclBinding> acls) {
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            ClusterPolicies policies = policies(cluster);
+            assertThat(policies.userGroups()).isEqualTo(groups);
+            assertThat(policies.acls()).containsExactlyInAnyOrderElementsOf(acls);
+        });
+    }
+
+    @Test
+    void liveMigrationFollowsMembersAclsAndActivationsOfGroups(@TempDir Path directory) throws Exception {
+        try (var old = new MigrationBroker(directory.resolve("old"), Map.of());
+                var fresh = new MigrationBroker(directory.resolve("fresh"), Map.of())) {
+            var admin = old.logs().admin();
+            Map<String, List<String>> members = Map.of("ann", List.of("red"), "CN=app", List.of("red"));
+            admin.call(
+                    UserGroupsReport.ALTER,
+                    new UserGroupsReport.Change(members, Map.of(), List.of(), List.of("stale")));
+            admin.createAcls(readers("Group:red", "Group:stale")).all().get();
+            var settings = new CopySettings(Optional.empty(), Map.of(), false, true);
+            var run = new MigrationRun(
+                    old.logs(), Optional.empty(), fresh.logs(), ALL, settings, false, new SilentListener());
+            var following = CompletableFuture.supplyAsync(
+                    run::follow, task -> Thread.ofPlatform().start(task));
+            try {
+                awaitGroups(fresh, UserGroups.of(members, List.of("stale")), readers("Group:red", "Group:stale"));
+
+                admin.call(
+                        UserGroupsReport.ALTER, UserGroupsReport.Change.ofUser("ann", List.of("blue"), List.of("red")));
+                admin.call(
+                        UserGroupsReport.ALTER,
+                        new UserGroupsReport.Change(Map.of(), Map.of(), List.of("stale"), List.of()));
+                admin.createAcls(readers("Group:blue")).all().get();
+                admin.deleteAcls(List.of(readers("Group:red").getFirst().toFilter()))
+                        .all()
+                        .get();
+
+                awaitGroups(
+                        fresh,
+                        UserGroups.of(Map.of("ann", List.of("blue"), "CN=app", List.of("red")), List.of()),
+                        readers("Group:blue", "Group:stale"));
+            } finally {
+                run.stop();
+            }
+            succeeded(following.get());
         }
     }
 

@@ -1,10 +1,12 @@
 package io.millrace.network;
 
 import io.millrace.network.stats.CloseReason;
+import io.millrace.security.admission.Requester;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.net.InetAddress;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,11 +24,12 @@ final class ChannelSlot {
     private final Runnable onChange;
     private volatile boolean registered;
     private volatile boolean dropped;
+    private volatile LongSupplier idleNanos = () -> 0;
 
     /** @param onChange runs when a connection is served, has started to wait or has been closed, on any thread */
     ChannelSlot(ConnectionSlots slots, String listener, InetAddress address, Channel channel, Runnable onChange) {
         this.slots = slots;
-        this.slot = new ConnectionSlots.Slot(listener, address, this::drop);
+        this.slot = new ConnectionSlots.Slot(listener, address, this::drop, () -> idleNanos.getAsLong());
         this.channel = channel;
         this.onChange = onChange;
     }
@@ -49,7 +52,8 @@ final class ChannelSlot {
     }
 
     /** Called when the channel has its event loop. */
-    void registered() {
+    void registered(LongSupplier lastProgressNanos) {
+        idleNanos = () -> System.nanoTime() - lastProgressNanos.getAsLong();
         registered = true;
         if (dropped) {
             drop();
@@ -69,6 +73,15 @@ final class ChannelSlot {
 
     boolean isClient() {
         return slot.isClient();
+    }
+
+    /** Whether the client has no place, and may log in first, because its user decides whether it gets one. */
+    boolean mayLogInWithoutPlace() {
+        return !slot.isClient() && slots.canGetRoom(slot);
+    }
+
+    void setOwner(Requester owner) {
+        slots.setOwner(slot, owner);
     }
 
     void provedBroker() {

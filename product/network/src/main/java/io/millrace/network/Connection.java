@@ -73,6 +73,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private volatile ClientSoftware software = ClientSoftware.UNKNOWN;
     private volatile long lastProgressNanos = System.nanoTime();
     private long lastSendProgress;
+    /** Whether the client has logged in at the limit of connections, and has no place yet. */
+    private boolean awaitsPlace;
 
     Connection(Listener listener, Channel channel, InetAddress clientAddress, FrameReader reader) {
         this.listener = listener;
@@ -199,7 +201,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     void identified(Peer identified) {
         peer = identified;
         access = access(identified);
-        requests.chargeTo(requester());
+        updateOwner();
         if (identified.equals(Peer.BROKER)) {
             ChannelSlot.of(channel).provedBroker();
         }
@@ -208,8 +210,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
+    /** Charges further requests, and the connection itself, to its present user. */
+    void updateOwner() {
+        Requester owner = requester();
+        requests.chargeTo(owner);
+        if (!awaitsLogin()) {
+            ChannelSlot.of(channel).setOwner(owner);
+        }
+    }
+
     private Requester requester() {
-        return listener.sasl() != null && peer.equals(Peer.UNAUTHENTICATED) ? LOGINS : Requester.of(access);
+        return awaitsLogin() ? LOGINS : Requester.of(access);
+    }
+
+    private boolean awaitsLogin() {
+        return listener.sasl() != null && peer.equals(Peer.UNAUTHENTICATED);
     }
 
     /** What the sender of a request may do. Connections usually have one client id. Called on the event loop. */
@@ -249,9 +264,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Handles all requests that the broker supports. */
+    /** Handles all requests that the broker supports, as soon as the connection has a place. */
     void serveAll() {
         serve(listener.service().get(), listener.config().requestBytesMax());
+        ChannelSlot slot = ChannelSlot.of(channel);
+        awaitsPlace = !slot.isClient() && !slot.tryServe(this::resumeClient);
+    }
+
+    boolean awaitsPlace() {
+        return awaitsPlace;
     }
 
     @Override
@@ -315,13 +336,19 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void resumeClient() {
         if (state instanceof Unidentified) {
             serveClient();
-            requests.handleReceived();
-            channel.pipeline().fireChannelReadComplete();
+        } else if (state instanceof Client) {
+            awaitsPlace = !ChannelSlot.of(channel).tryServe(this::resumeClient);
+        } else {
+            return;
         }
+        requests.handleReceived();
+        channel.pipeline().fireChannelReadComplete();
     }
 
     private void serveClient() {
-        if (!ChannelSlot.of(channel).tryServe(this::resumeClient)) {
+        ChannelSlot slot = ChannelSlot.of(channel);
+        boolean needsLogin = login != null && !peer.mayBeBroker();
+        if (!(needsLogin && slot.mayLogInWithoutPlace()) && !slot.tryServe(this::resumeClient)) {
             return;
         }
         if (login == null || peer.mayBeBroker()) {
@@ -334,6 +361,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void handOver(long magic) {
         ChannelSocket socket = new ChannelSocket(channel, reader.buffered().retain());
         end(new HandedOver());
+        ChannelSlot.of(channel).setOwner(Requester.BROKERS);
         channel.pipeline().replace(this, "peer", socket.handler());
         listener.brokers().accepted(magic, socket);
     }
@@ -406,7 +434,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     /** Closes the connection after an invalid request. */
     void rejected(InvalidRequestException invalid) {
-        boolean unauthenticated = login != null && peer.equals(Peer.UNAUTHENTICATED);
+        boolean unauthenticated = awaitsLogin();
         (unauthenticated ? CloseReason.AUTHENTICATION : CloseReason.INVALID_REQUEST).mark(channel);
         close(invalid.getMessage() + (unauthenticated ? "; the client has not authenticated" : ""));
     }
@@ -463,7 +491,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!isOpen()) {
             return;
         }
-        requests.chargeTo(requester()); // a change of ACLs can make the user an administrator
+        if (state instanceof Client) {
+            updateOwner(); // a change of ACLs can make the user an administrator
+        }
         ChannelOutboundBuffer outbound = channel.unsafe().outboundBuffer();
         long sendProgress =
                 outbound == null ? 0 : 31L * outbound.size() + outbound.currentProgress() + responses.piecesSent();

@@ -3,12 +3,11 @@ package io.millrace.network;
 import java.net.InetAddress;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Counts the connections of clients by listener and by address, and compares them with the {@link ConnectionQuota}. If there are
- * several listeners, the first one is protected, because other brokers use it: it accepts connections above the
- * broker's limit as long as another listener has connections that can be closed instead. Safe for any thread.
+ * several listeners, the first one is protected, because other brokers use it: at the broker's limit, its
+ * connections replace those of other listeners. Safe for any thread.
  */
 final class ConnectionCounts {
     private final Map<String, Integer> byListener = new HashMap<>();
@@ -41,15 +40,10 @@ final class ConnectionCounts {
         return listeners > 1 && listener.equals(firstListener);
     }
 
-    /** Counts a connection, unless its address has reached its limit. */
-    synchronized boolean tryAdd(String listener, InetAddress address) {
-        if (!hasRoomFor(address)) {
-            return false;
-        }
+    synchronized void add(String listener, InetAddress address) {
         total++;
         byListener.merge(listener, 1, Integer::sum);
         byAddress.merge(address, 1, Integer::sum);
-        return true;
     }
 
     synchronized void remove(String listener, InetAddress address) {
@@ -60,33 +54,19 @@ final class ConnectionCounts {
 
     /** Whether a listener may accept one more connection. */
     synchronized boolean hasRoom(String listener) {
-        int ofListener = byListener.getOrDefault(listener, 0);
-        return isBelowListenerLimit(listener)
-                && (isBelowBrokerLimit() || (isProtected(listener) && ofListener < total));
+        return isBelowListenerLimit(listener) && total < quota.max() && total < descriptors;
     }
 
     synchronized boolean hasRoomFor(InetAddress address) {
-        return of(address) < quota.maxOf(address);
+        return byAddress.getOrDefault(address, 0) < quota.maxOf(address);
     }
 
-    synchronized boolean isBelowBrokerLimit() {
-        return total < quota.max() && total < descriptors;
+    synchronized boolean takesClients(String listener) {
+        return quota.maxOf(listener) > 0;
     }
 
     synchronized boolean isBelowListenerLimit(String listener) {
         return byListener.getOrDefault(listener, 0) < quota.maxOf(listener);
-    }
-
-    synchronized int of(InetAddress address) {
-        return byAddress.getOrDefault(address, 0);
-    }
-
-    /** The address that has more than half of the broker's limit. */
-    synchronized Optional<InetAddress> addressWithMajority() {
-        return byAddress.entrySet().stream()
-                .filter(each -> each.getValue() > quota.max() / 2)
-                .map(Map.Entry::getKey)
-                .findAny();
     }
 
     /** See {@link NetworkServer#addHttpConnections}. */

@@ -15,6 +15,7 @@ import io.millrace.network.frame.NetworkTraffic;
 import io.millrace.network.frame.ResponseMemory;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.network.stats.ListenerStats;
+import io.millrace.protocol.state.BudgetUsage;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.admission.SharedBudget;
 import io.millrace.system.BlockingPool;
@@ -254,13 +255,14 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         FrameReader reader = new FrameReader(config.requestBytesMax(), frameMemory);
         Connection connection = new Connection(listener, channel, address, reader);
         connections.put(channel, connection);
-        ChannelSlot.of(channel).registered();
+        ChannelSlot.of(channel).registered(connection::lastProgressNanos);
         statsOf(listener.name()).track(channel);
         var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
         if (tls == null) {
             if (!config.plaintextBrokers()) {
                 connection.identified(Peer.UNAUTHENTICATED);
             }
+            connection.updateOwner();
             channel.config().setRecvByteBufAllocator(new FrameAllocator(reader));
             channel.pipeline().addLast(connection);
         } else {
@@ -299,7 +301,7 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
     }
 
     private void countChanged() {
-        if (counts.excess() > 0 || slots.addressToShrink().isPresent()) {
+        if (counts.excess() > 0) {
             closeExcess();
         }
     }
@@ -314,10 +316,6 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
             closeIdleLongest(
                     excess - ending,
                     connection -> !counts.isProtected(connection.listener().name()));
-        } else if (ending == 0) {
-            slots.addressToShrink()
-                    .ifPresent(address ->
-                            closeIdleLongest(1, each -> each.clientAddress().equals(address)));
         }
     }
 
@@ -378,9 +376,17 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         return counts.total();
     }
 
+    /** The budgets of all listeners, by their labels in metrics. */
+    public Map<String, BudgetUsage> budgets() {
+        return Map.of(
+                "kafka_requests", requestMemory.usage(),
+                "kafka_partial_requests", frameMemory.usage(),
+                "kafka_responses", responseMemory.usage());
+    }
+
     /** Memory of the requests that are partly received. */
     long partialRequestBytes() {
-        return frameMemory.used();
+        return frameMemory.usage().usedBytes();
     }
 
     /** Bytes of the requests that are being handled. */
@@ -390,7 +396,7 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
 
     /** Estimated memory of the large responses that are being prepared or sent. */
     long responseBytes() {
-        return responseMemory.used();
+        return responseMemory.usage().usedBytes();
     }
 
     private void checkConnections() {

@@ -197,6 +197,7 @@ final class RequestIntake {
     private boolean hasRoom() {
         NetworkConfig.ConnectionLimits limits = listener.config().connections();
         return connection.state() instanceof Serving
+                && !connection.awaitsPlace()
                 && responses.size() < limits.requestsMax()
                 && queuedBytes.get() < limits.queuedBytesMax()
                 && channel.isWritable()

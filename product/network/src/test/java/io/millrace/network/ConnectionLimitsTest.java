@@ -142,26 +142,4 @@ class ConnectionLimitsTest {
         var _ = broker.fetch(1, new FetchRequestData());
         await().until(() -> fetches.pending.size() == 9);
     }
-
-    @Test
-    void takesAConnectionFromTheAddressWithMostForAClientAtAnother() {
-        var slots = new ConnectionSlots(new ConnectionCounts(new ConnectionQuota(4, 1_000)));
-        InetAddress busy = InetAddress.ofLiteral("192.0.2.1");
-        List<String> events = new ArrayList<>();
-        var first = new ConnectionSlots.Slot("A", busy, () -> {});
-        var other = new ConnectionSlots.Slot("A", InetAddress.ofLiteral("192.0.2.2"), () -> events.add("closed"));
-        slots.tryAdd(first);
-        for (int i = 0; i < 200; i++) {
-            var next = i == 100 ? other : new ConnectionSlots.Slot("A", busy, () -> {});
-            slots.tryAdd(next);
-            slots.tryServe(next, () -> events.add("resumed"));
-            assertThat(slots.addressToShrink()).isEqualTo(i < 100 ? Optional.empty() : Optional.of(busy));
-        }
-
-        slots.remove(first);
-
-        assertThat(other.isClient()).isTrue();
-        assertThat(events).containsExactly("resumed");
-        assertThat(slots.addressToShrink()).isEmpty();
-    }
 }

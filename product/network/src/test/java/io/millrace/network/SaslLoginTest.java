@@ -12,6 +12,8 @@ import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.network.TestHandlers.EchoHandler;
 import io.millrace.security.ClusterKey;
+import io.millrace.security.acl.Authorizer;
+import io.millrace.security.acl.Principals;
 import io.millrace.security.sasl.ConfiguredUsers;
 import io.millrace.security.sasl.Passwords;
 import io.millrace.security.sasl.SaslExchange;
@@ -26,6 +28,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -142,6 +146,34 @@ class SaslLoginTest {
                     new HeartbeatRequestData().setGenerationId(8).setMemberId("m".repeat(30_000)));
             client.receive(ApiKeys.HEARTBEAT, HEARTBEAT_VERSION, new HeartbeatResponseData());
         }
+    }
+
+    @Test
+    void administratorLogsInAtTheLimitOfConnectionsWhileAUserWaits() throws IOException {
+        users = users.plus("admin", Objects.requireNonNull(users.get("ann")));
+        server.authorizer().configure(new Authorizer.Settings(Set.of(Principals.parse("User:admin")), false, false));
+        server.authorizer().update(Set.of(), true);
+        server.updateQuota(new ConnectionQuota(1, 1_000));
+        try (TestClient silent = connect();
+                TestClient waiting = new TestClient(addressOf(silent));
+                TestClient admin = new TestClient(addressOf(silent))) {
+            assertThat(authenticate(waiting, "ann", "geheim").errorCode()).isZero();
+            heartbeat(waiting);
+
+            assertThat(authenticate(admin, "admin", "geheim").errorCode()).isZero();
+            assertThat(isServed(admin)).isTrue();
+
+            assertThat(silent.isClosedByServer()).isTrue();
+            assertThat(server.connectionCount()).isEqualTo(1);
+            assertThat(waiting.socket().getInputStream().available()).isZero();
+            admin.socket().close();
+            waiting.receive(ApiKeys.HEARTBEAT, HEARTBEAT_VERSION, new HeartbeatResponseData());
+            assertThat(isServed(waiting)).isTrue();
+        }
+    }
+
+    private static InetSocketAddress addressOf(TestClient connected) {
+        return (InetSocketAddress) connected.socket().getRemoteSocketAddress();
     }
 
     /** Old clients do not know SaslAuthenticate (KIP-43). */

@@ -20,10 +20,12 @@ import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.formats.registry.RegistryTransport;
+import io.millrace.http.HttpBudgets;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.command.SuperGroupsInFiles;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.keys.BrokerConfigs;
@@ -173,14 +175,16 @@ final class BrokerStartup {
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
         sweepDeletedTopics(metadata, storage, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
+        HttpBudgets budgets = HttpSetup.budgets(network, storage);
         Optional<InetSocketAddress> metricsAddress = monitoring.startMetrics(
                 metadata.node(),
                 new BrokerMetrics.Counts(
                         aborter::abortedCount, services.replication().repairs().events()),
                 shares,
                 pushedMetrics,
-                registry.metrics());
-        HttpSetup http = new HttpSetup(config, opened.add(registry), opened);
+                registry.metrics(),
+                budgets);
+        HttpSetup http = new HttpSetup(config, opened.add(registry), budgets, opened);
         http.startRegistry();
         return new Started(
                 metadata.node(),
@@ -345,6 +349,13 @@ final class BrokerStartup {
         metadata.node().register(endpoints, storage.logDirs());
         storage.logDirs().reconcile(metadata.node().identity(), metadata.node().isMember());
         AdminUserBootstrap.Commands commands = command -> StartupWait.applyUntilConfirmed(metadata.log(), command);
+        var superGroups = SuperGroupsInFiles.announce(
+                metadata.log().image(),
+                metadata.brokerId(),
+                AclSettings.of(values).superUsers());
+        if (superGroups.isPresent()) {
+            commands.apply(superGroups.get());
+        }
         var announcement = metadata.config().announceMinInSync(metadata.log().image());
         if (announcement.isPresent()) {
             StartupWait.applyUntilConfirmed(metadata.node().metadata(), announcement.get());

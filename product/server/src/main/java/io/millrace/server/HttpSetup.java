@@ -35,7 +35,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Opens the HTTP ports of the console, the schema registry and the HTTP API. */
-record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources opened) {
+record HttpSetup(BrokerConfig config, RegistrySetup registry, HttpBudgets budgets, OpenedResources opened) {
     private static final Logger LOG = LoggerFactory.getLogger(HttpSetup.class);
 
     private static final int CONNECTIONS_MIN = 32;
@@ -51,6 +51,14 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
         CompletableFuture<Optional<InetSocketAddress>> consoleAddress() {
             return console.map(ConsoleServer::address).orElse(CompletableFuture.completedFuture(Optional.empty()));
         }
+    }
+
+    /** Streams leave a sixteenth of the descriptors to other clients. */
+    static HttpBudgets budgets(Network network, Storage storage) {
+        int descriptors = storage.descriptors();
+        return HttpBudgets.of(
+                descriptors - descriptors / 16,
+                change -> network.server().addHttpConnections(change, descriptors) - descriptors / 16);
     }
 
     void startRegistry() throws IOException {
@@ -89,10 +97,6 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
                         .bool(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE),
                 config.rest()));
         int descriptors = storage.descriptors();
-        // Streams leave a sixteenth of the descriptors to other clients.
-        var budgets = HttpBudgets.of(
-                descriptors - descriptors / 16,
-                change -> network.server().addHttpConnections(change, descriptors) - descriptors / 16);
         var shared = new Shared(
                 network.listeners().firstSecurity().tls(), routes, budgets, Math.max(CONNECTIONS_MIN, descriptors / 4));
         Optional<InetSocketAddress> own = config.http().isEmpty()

@@ -16,6 +16,7 @@ import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.tiering.BrokerTiering;
 import io.millrace.broker.tiering.TieringSources;
 import io.millrace.broker.topics.DeletedTopicRetention;
+import io.millrace.http.HttpBudgets;
 import io.millrace.metadata.clock.ClockStatus;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.ListenerKeys;
@@ -143,7 +144,8 @@ final class MonitoringSetup {
             BrokerMetrics.Counts counts,
             ShareGroups shares,
             PushedMetrics pushed,
-            RegistryMetrics registry)
+            RegistryMetrics registry,
+            HttpBudgets http)
             throws IOException {
         Optional<OtlpSettings> otlp = OtlpSettings.of(config.values());
         if (config.metrics().isEmpty() && otlp.isEmpty()) {
@@ -161,7 +163,8 @@ final class MonitoringSetup {
                         shares.requests().partitions(),
                         shares.deadLetters(),
                         pushed,
-                        registry),
+                        registry,
+                        http),
                 node::quorum);
         if (otlp.isPresent()) {
             opened.add(new OtlpExporter(

@@ -215,7 +215,11 @@ class BrokerMonitoringTest {
                                 "millrace_changes_total{kind=\"topic\"} 1.0",
                                 "millrace_consumer_group_state{group=\"g\",state=\"Empty\"} 1.0",
                                 "millrace_produce_stage_seconds_total{stage=\"replication\"} 0.0\n",
+                                "millrace_request_memory_refusals_total{budget=\"http_streams\"} 0.0",
+                                "millrace_request_memory_waits_total{budget=\"kafka_requests\"} 0.0",
+                                "millrace_request_memory_used_bytes{budget=\"records\"}",
                                 "millrace_log_directory_full_in_seconds{")
+                        .containsPattern("millrace_request_memory_limit_bytes\\{budget=\"http_requests\"} [1-9]")
                         .doesNotContain("{stage=\"queue\"} 0.0\n")
                         .containsPattern(
                                 "millrace_topic_writer_records_total\\{.*principal=\"User:ANONYMOUS\",topic=\"a\"} 10.0\n")

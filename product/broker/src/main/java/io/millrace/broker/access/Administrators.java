@@ -3,6 +3,7 @@ package io.millrace.broker.access;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.command.SuperGroupsInFiles;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.security.acl.Principals;
 import java.util.HashSet;
@@ -53,10 +54,10 @@ public record Administrators(Set<KafkaPrincipal> file, List<ListenerLogins> list
 
     /** The groups in {@code super.users} of any broker, also inactive ones. */
     public Set<String> superGroups(ClusterImage image) {
-        return image.brokers().keySet().stream()
+        Stream<String> named = image.brokers().keySet().stream()
                 .flatMap(broker -> superUsers(file, image, broker).stream())
-                .flatMap(principal -> UserGroups.name(principal.toString()).stream())
-                .collect(Collectors.toSet());
+                .flatMap(principal -> UserGroups.name(principal.toString()).stream());
+        return Stream.concat(named, SuperGroupsInFiles.in(image).stream()).collect(Collectors.toSet());
     }
 
     /** Whether a listener takes groups from tokens. */

@@ -22,6 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(name = "activate", header = "Let the older ACLs of a group begin to match.", description = """
         ACLs for Group:NAME that were stored before feature level 10, or were copied from a
         cluster without groups, match no client until this command activates their group.
+        The same holds for a group that was in super.users before that level.
         Without --execute it only shows what the members would get.\
         """, footer = """
         Examples:

@@ -59,8 +59,8 @@ final class ClusterUpgradeCommand extends AdminCommand {
         try {
             List<String> groups = UserGroupsReport.of(operations(admin)).inactive();
             if (!groups.isEmpty()) {
-                warn("ACLs for groups can match from feature level " + FeatureLevel.USER_GROUPS
-                        + " on. Those for these groups do so only after 'millrace acl activate': "
+                warn("Groups in ACLs and super.users can match from feature level " + FeatureLevel.USER_GROUPS
+                        + " on. These groups do so only after 'millrace acl activate': "
                         + Table.printable(String.join(", ", groups)) + '.');
             }
         } catch (AuthorizationException e) {

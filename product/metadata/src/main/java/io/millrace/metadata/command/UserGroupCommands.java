@@ -35,9 +35,10 @@ public final class UserGroupCommands {
                 : UserGroups.of(Map.of(), named(image, image.access().acls()));
     }
 
-    /** The groups in ACLs and in the {@code super.users} that were set while brokers ran. */
+    /** The groups in ACLs and in {@code super.users}, as far as the cluster knows them. */
     private static Set<String> named(ClusterImage image, Collection<AclBinding> acls) {
         Set<String> named = new HashSet<>(UserGroups.namedIn(acls));
+        named.addAll(SuperGroupsInFiles.in(image));
         image.configs().forEach((resource, values) -> {
             if (resource.type() == ConfigResource.Type.BROKER) {
                 for (String principal :

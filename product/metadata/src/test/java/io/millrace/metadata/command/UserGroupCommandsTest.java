@@ -20,7 +20,10 @@ import io.millrace.metadata.codec.ImageCodec;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -30,6 +33,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.junit.jupiter.api.Test;
 
 class UserGroupCommandsTest {
@@ -79,6 +83,28 @@ class UserGroupCommandsTest {
                 new AlterUserGroups(Map.of(), Map.of(), List.of("red"), List.of()),
                 new DeleteAcls(List.of(acl("blue").toFilter())));
         assertThat(reviewed.access().groups().inactive()).containsExactly("ops");
+    }
+
+    private static ClusterImage started(ClusterImage image, String... groupsInFile) {
+        Set<KafkaPrincipal> file =
+                Stream.of(groupsInFile).map(UserGroups::principal).collect(Collectors.toSet());
+        return SuperGroupsInFiles.announce(image, 0, file)
+                .map(command -> apply(image, command))
+                .orElse(image);
+    }
+
+    @Test
+    void groupInTheFileOfABrokerAtTheUpgradeStaysInactiveAlsoWithoutItsLastAcl() {
+        ClusterImage old = started(started(cluster(9), "ops", "dropped"), "ops");
+        ClusterImage upgraded = apply(old, new CreateAcls(List.of(acl("ops"))), new RaiseFeatureLevel(10));
+
+        ClusterImage later = apply(
+                started(upgraded, "ops", "added"),
+                new DeleteAcls(List.of(acl("ops").toFilter())));
+
+        assertThat(later.access().groups().inactive()).containsExactly("ops");
+        assertThat(SuperGroupsInFiles.in(later)).containsExactly("ops");
+        assertThat(SuperGroupsInFiles.in(started(later))).isEmpty();
     }
 
     @Test

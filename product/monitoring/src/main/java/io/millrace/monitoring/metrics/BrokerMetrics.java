@@ -5,6 +5,7 @@ import io.millrace.broker.api.share.DeadLetterCounter;
 import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.lag.CoordinatedGroups;
 import io.millrace.broker.share.SharePartitions;
+import io.millrace.http.HttpBudgets;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
@@ -63,6 +64,7 @@ public final class BrokerMetrics {
                 new TieringMetrics(activity.tiering()),
                 new QuorumMetrics(health, quorum),
                 new ListenerMetrics(network),
+                new RequestMemoryMetrics(network, clients.http()),
                 new LagMetrics(clients.groups(), clients.lag()),
                 new ShareGroupMetrics(clients.shares()),
                 new DeadLetterMetrics(clients.deadLetters()),
@@ -83,7 +85,8 @@ public final class BrokerMetrics {
             SharePartitions shares,
             DeadLetterCounter deadLetters,
             PushedMetrics pushed,
-            RegistryMetrics registry) {}
+            RegistryMetrics registry,
+            HttpBudgets http) {}
 
     /**
      * What the background work of this broker has done since startup.

@@ -1,7 +1,9 @@
 package io.millrace.network.frame;
 
+import io.millrace.protocol.state.BudgetUsage;
 import io.millrace.security.admission.Requester;
 import io.millrace.security.admission.SharedBudget;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,12 +32,11 @@ public final class FrameMemory {
         }
     }
 
-    public long used() {
-        long used = 0;
-        for (SharedBudget range : ranges) {
-            used += range.used();
-        }
-        return used;
+    public BudgetUsage usage() {
+        return Stream.of(ranges)
+                .map(SharedBudget::usage)
+                .reduce(BudgetUsage::plus)
+                .orElseThrow();
     }
 
     /** The size that follows a full buffer. */

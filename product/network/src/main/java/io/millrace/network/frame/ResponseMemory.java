@@ -4,6 +4,7 @@ import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.released.ReleasedFields;
+import io.millrace.protocol.state.BudgetUsage;
 import io.millrace.security.admission.Requester;
 import io.millrace.security.admission.SharedBudget;
 import java.util.EnumSet;
@@ -136,8 +137,8 @@ public final class ResponseMemory {
         return budget.hasWaiters();
     }
 
-    public long used() {
-        return budget.used();
+    public BudgetUsage usage() {
+        return budget.usage();
     }
 
     /** The memory of one response. */

@@ -35,7 +35,7 @@ class FrameReaderTest {
         reader.release();
         FastThreadLocal.removeAll(); // as at the end of an event loop
         assertThat(allocator.metric().usedDirectMemory()).as("seed %s", seed).isZero();
-        assertThat(memory.used()).isZero();
+        assertThat(memory.usage().usedBytes()).isZero();
     }
 
     @ParameterizedTest
@@ -151,7 +151,7 @@ class FrameReaderTest {
     void allocatesLittleForManyFramesThatAreOnlyAnnounced() {
         List<FrameReader> stalled = announceWithoutSending();
         long used = allocator.metric().usedDirectMemory();
-        assertThat(memory.used()).isEqualTo(used);
+        assertThat(memory.usage().usedBytes()).isEqualTo(used);
         stalled.forEach(FrameReader::release);
 
         assertThat(used).isLessThan(32 << 20);

@@ -32,9 +32,9 @@ class ResponseMemoryTest {
 
         memory.reservationForLarge(new ApiRequest(HEADER, new IncrementalAlterConfigsRequestData()), 1_000, account)
                 .reserve();
-        assertThat(memory.used()).isLessThan(MB);
+        assertThat(memory.usage().usedBytes()).isLessThan(MB);
 
         memory.reservationForLarge(registry, 10_000, account).reserve();
-        assertThat(memory.used()).isBetween(4L * MB, 5L * MB);
+        assertThat(memory.usage().usedBytes()).isBetween(4L * MB, 5L * MB);
     }
 }

@@ -63,7 +63,7 @@ public record UserGroupsReport(
             if (waiting.contains(group)) {
                 return Optional.of(
                         start
-                                + ", because it has ACLs from before groups could match. Review them with 'millrace acl activate'.");
+                                + ", because ACLs or super.users named it before groups could match. Review that with 'millrace acl activate'.");
             }
             return readsTokens || withMembers.contains(group) || (group.equals("*") && !withMembers.isEmpty())
                     ? Optional.empty()

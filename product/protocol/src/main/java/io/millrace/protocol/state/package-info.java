@@ -7,6 +7,7 @@
  * StateBudgets  the budgets of one broker
  * HeapSizes     estimates for strings and collections
  * BoundedCache  a cache with a limit in bytes
+ * BudgetUsage   what metrics show of a budget for requests
  * </pre>
  */
 @NullMarked

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.protocol.records.RecordMemory.Lease;
+import io.millrace.protocol.state.BudgetUsage;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ class RecordMemoryTest {
 
         reserve(1).get(1, TimeUnit.MINUTES).close();
         assertThat(second).isNotDone();
+        assertThat(memory.usage()).isEqualTo(new BudgetUsage(50 * MB, 80 * MB, 1, 0));
 
         first.close();
         second.get(1, TimeUnit.MINUTES).close();

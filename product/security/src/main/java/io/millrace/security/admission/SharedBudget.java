@@ -1,6 +1,7 @@
 package io.millrace.security.admission;
 
 import com.google.common.collect.MapMaker;
+import io.millrace.protocol.state.BudgetUsage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -10,6 +11,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -30,6 +32,8 @@ public final class SharedBudget {
     private final long limit;
     private final AtomicLong heldByUsers = new AtomicLong();
     private final AtomicLong heldByAdministrators = new AtomicLong();
+    private final LongAdder waits = new LongAdder();
+    private final LongAdder refusals = new LongAdder();
     /** An account lasts as long as a connection, request or waiter refers to it. */
     private final Map<Requester, Account> accounts = new MapMaker().weakValues().makeMap();
     /** The accounts with waiters. Guarded by this object. */
@@ -51,6 +55,10 @@ public final class SharedBudget {
 
     public long used() {
         return heldByUsers.get() + heldByAdministrators.get();
+    }
+
+    public BudgetUsage usage() {
+        return new BudgetUsage(used(), limit, waits.sum(), refusals.sum());
     }
 
     public boolean hasWaiters() {
@@ -162,6 +170,7 @@ public final class SharedBudget {
                 if (waiters.isEmpty() && condition.getAsBoolean()) {
                     return CompletableFuture.completedFuture(null);
                 }
+                waits.increment();
                 waiters.add(waiter);
                 waiting.add(this);
                 hasWaiters = true;
@@ -183,6 +192,7 @@ public final class SharedBudget {
         }
 
         OverBudgetException refusal(long wanted) {
+            refusals.increment();
             return wanted > chargeMax()
                     ? OverBudgetException.tooLarge(chargeMax())
                     : OverBudgetException.busy(requester, name);

@@ -3,6 +3,7 @@ package io.millrace.security.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.protocol.state.BudgetUsage;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import java.util.ArrayList;
@@ -67,7 +68,7 @@ class SharedBudgetTest {
         second.use(22 * MB);
         assertRefused(first, MB, 503);
         second.close();
-        assertThat(budget.used()).isZero();
+        assertThat(budget.usage()).isEqualTo(new BudgetUsage(0, 48 * MB, 0, 3));
     }
 
     @Test

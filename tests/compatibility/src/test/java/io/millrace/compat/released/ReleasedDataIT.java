@@ -242,6 +242,46 @@ class ReleasedDataIT {
     }
 
     @Test
+    void groupInTheSuperUsersOfAFileWaitsForItsActivationAfterTheUpgrade() throws IOException {
+        Path directory = unpacked(LEVEL_9, "one").resolve("one");
+        var settings = Map.of("remote.storage.url", LEVEL_8_STORE, "super.users", "User:ANONYMOUS;Group:ops");
+        try (var broker = StartedBroker.launchOn(directory, "level-9-super-group", settings)) {
+            broker.awaitReady();
+            assertThat(broker.millrace("cluster", "upgrade", "--execute")
+                            .assertSucceeded()
+                            .err())
+                    .contains("'millrace acl activate': ops.");
+            var _ = millrace(broker, "user", "groups", "olga", "--add", "ops");
+            String[] check = "acl check --user olga --cluster --alter".split(" ", -1);
+            assertThat(broker.millrace(check).out()).contains("Denied");
+
+            assertThat(millrace(broker, "acl", "activate", "ops", "--execute")).contains("full access");
+
+            assertThat(millrace(broker, check)).contains("members of Group:ops are super users");
+        }
+    }
+
+    /** The archive has a data directory with a snapshot in format version 8, and a backup of it in version 3. */
+    @ParameterizedTest
+    @ValueSource(strings = {"data", "backup"})
+    void groupsOfUsersAreKept(String source) throws IOException {
+        Path kept = unpacked(LEVEL_10, "groups").resolve("groups");
+        Path directory = source.equals("data") ? kept.resolve("data") : Files.createDirectory(kept.resolve("new"));
+        try (var broker = StartedBroker.launchOn(directory, "level-10-groups-" + source, Map.of())) {
+            broker.awaitReady();
+            if (source.equals("backup")) {
+                restore(broker, kept.resolve("backup").toString());
+            }
+            assertThat(millrace(broker, "user", "groups"))
+                    .containsPattern("CN=app +red")
+                    .containsPattern("ann +blue, ?red");
+            assertThat(millrace(broker, "acl", "activate"))
+                    .contains("Group:stale")
+                    .doesNotContain("Group:red");
+        }
+    }
+
+    @Test
     void restorePointIsRestored() throws IOException {
         Path directory = Files.createDirectory(archives.resolve("new"));
         Files.move(unpacked(LEVEL_8, "one").resolve("one/store"), directory.resolve("store"));

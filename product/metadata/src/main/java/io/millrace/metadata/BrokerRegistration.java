@@ -59,6 +59,11 @@ public record BrokerRegistration(
                 || directories.contains(directory);
     }
 
+    /** Whether its connections to and from other brokers all have TLS. The first listener decides that. */
+    public boolean requiresTls() {
+        return !endpoints.isEmpty() && endpoints.getFirst().isTls();
+    }
+
     public BrokerRegistration withEpoch(long newEpoch) {
         return new BrokerRegistration(id, incarnation, newEpoch, endpoints, rack, featureLevels, directories, state);
     }
@@ -73,6 +78,10 @@ public record BrokerRegistration(
 
     /** An advertised address. */
     public record Endpoint(String listener, String host, int port, SecurityProtocol protocol) {
+        public boolean isTls() {
+            return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
+        }
+
         /** Returns HOST:PORT. */
         public String address() {
             return Utils.formatAddress(host, port);

@@ -167,7 +167,7 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
      * Opens a listener.
      *
      * @param address port 0 selects a free port
-     * @param tls null for a listener without TLS
+     * @param tls null for a listener that accepts no TLS
      * @param sasl null for a listener without SASL
      * @return the bound address
      * @throws IOException if the address cannot be bound
@@ -200,7 +200,7 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         counts.addListener(listenerName);
         statsOf(listenerName);
         countChanged();
-        if (tls != null) {
+        if (tls != null && !tls.isOnlyForBrokers()) {
             tlsListeners.put(listenerName, tls);
             var _ = eventLoops.scheduleWithFixedDelay(
                     () -> blocking.execute(tls::reloadCertificates),
@@ -257,12 +257,17 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         ChannelSlot.of(channel).registered();
         statsOf(listener.name()).track(channel);
         var _ = channel.closeFuture().addListener(_ -> connections.remove(channel));
-        if (tls == null) {
+        channel.pipeline().addLast(connection);
+        if (tls == null || tls.isOnlyForBrokers()) {
             if (!config.plaintextBrokers()) {
                 connection.identified(Peer.UNAUTHENTICATED);
             }
-            channel.config().setRecvByteBufAllocator(new FrameAllocator(reader));
-            channel.pipeline().addLast(connection);
+            FrameAllocator reads = new FrameAllocator(reader);
+            channel.config().setRecvByteBufAllocator(reads);
+            if (tls != null) {
+                Runnable addTls = () -> tls.accepted(channel, address, reader, connection);
+                channel.pipeline().addFirst(new BrokerTlsDetector(reader, reads, addTls));
+            }
         } else {
             tls.accepted(channel, address, reader, connection);
         }

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +44,7 @@ public final class TlsListener {
 
     private final ListenerTls clients;
     private final BrokerTls brokers;
+    private final boolean onlyForBrokers;
     private final UnauthenticatedConnections unauthenticated =
             new UnauthenticatedConnections(HANDSHAKES_MAX, System::nanoTime);
     private final ThreadPoolExecutor handshakes = new ThreadPoolExecutor(
@@ -54,23 +56,37 @@ public final class TlsListener {
             new DefaultThreadFactory("tls", true));
 
     public TlsListener(ListenerTls clients, BrokerTls brokers) {
+        this(clients, brokers, false);
+    }
+
+    private TlsListener(ListenerTls clients, BrokerTls brokers, boolean onlyForBrokers) {
+        this.onlyForBrokers = onlyForBrokers;
         this.clients = clients;
         this.brokers = brokers;
         handshakes.allowCoreThreadTimeOut(true);
+    }
+
+    /** Lets brokers connect with TLS to a PLAINTEXT listener, which shows them the certificate of another one. */
+    public static TlsListener onlyForBrokers(ListenerTls certificate, BrokerTls brokers) {
+        return new TlsListener(certificate, brokers, true);
+    }
+
+    boolean isOnlyForBrokers() {
+        return onlyForBrokers;
     }
 
     public ListenerTls clients() {
         return clients;
     }
 
-    /** Sets up the pipeline of a new connection, on its event loop. */
+    /** Adds the handlers of TLS before those of a new connection, on its event loop. */
     void accepted(Channel channel, InetAddress address, FrameReader reader, Connection connection) {
         channel.pipeline()
-                .addLast(new ClientHelloReader())
-                .addLast(new BrokerAuthServer(clients, brokers, connection, () -> unauthenticated.remove(channel)))
-                .addLast(new TlsOutput())
-                .addLast(new TlsInput(reader))
-                .addLast(connection);
+                .addFirst(
+                        new ClientHelloReader(),
+                        new BrokerAuthServer(clients, brokers, connection, () -> unauthenticated.remove(channel)),
+                        new TlsOutput(),
+                        new TlsInput(reader));
         if (!unauthenticated.tryAdd(channel, address)) {
             REFUSALS.info("Refused a connection from {}: {}", address, "too many TLS handshakes at once");
             CloseReason.CONNECTION_LIMIT.mark(channel);
@@ -100,8 +116,11 @@ public final class TlsListener {
 
         @Override
         protected void onLookupComplete(
-                ChannelHandlerContext context, @Nullable String serverName, Future<Boolean> lookup) {
+                ChannelHandlerContext context, @Nullable String serverName, Future<Boolean> lookup) throws SSLException {
             boolean isBroker = lookup.getNow();
+            if (onlyForBrokers && !isBroker) {
+                throw new SSLException("this listener is PLAINTEXT. Give the client the port of the listener with TLS");
+            }
             SslHandler tls = new TlsHandler(isBroker ? clients.forBroker() : clients.forClient(), handshakes);
             tls.setHandshakeTimeoutMillis(HANDSHAKE_MS_MAX);
             context.pipeline().get(BrokerAuthServer.class).handshakeStarted(tls, isBroker);

@@ -6,7 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.network.TestHandlers.EchoHandler;
 import io.millrace.network.peer.BrokerConnections;
+import io.millrace.network.peer.MixedPeerSockets;
+import io.millrace.network.peer.PlainPeerSockets;
 import io.millrace.network.peer.TlsPeerSockets;
+import io.millrace.security.BrokerKey;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
@@ -17,6 +20,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,6 +31,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -145,6 +151,51 @@ class TlsListenerTest {
             client.send(ApiKeys.HEARTBEAT, 4, 1, new HeartbeatRequestData().setGenerationId(7));
             assertThat(client.receive()).isNotNull();
         }
+    }
+
+    private InetSocketAddress listenWithTlsOnlyForBrokers() throws IOException {
+        return server.listen(
+                "PLAINTEXT",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                TlsListener.onlyForBrokers(new ListenerTls("SSL", settings()), member),
+                null);
+    }
+
+    @Test
+    void servesPlaintextClientsAndBrokersWithTlsAtOnePort() throws Exception {
+        address = listenWithTlsOnlyForBrokers();
+        assertThat(heartbeat(member, 7).get(60, TimeUnit.SECONDS).throttleTimeMs()).isEqualTo(7);
+        try (TestClient client = new TestClient(address)) {
+            client.send(ApiKeys.HEARTBEAT, 4, 1, new HeartbeatRequestData().setGenerationId(7));
+            assertThat(client.receive()).isNotNull();
+        }
+    }
+
+    @Test
+    void refusesOtherKeysAndTlsOfClientsAtPlaintextPort() throws Exception {
+        address = listenWithTlsOnlyForBrokers();
+        assertThat(heartbeat(otherCluster, 7))
+                .failsWithin(60, TimeUnit.SECONDS)
+                .withThrowableOfType(Exception.class)
+                .withMessageContaining(BrokerTls.OTHER_KEY);
+        try (var client = (SSLSocket) member.sockets().createSocket(address.getAddress(), address.getPort())) {
+            client.setSoTimeout(60_000);
+            assertThatThrownBy(client::startHandshake).isInstanceOfAny(SSLException.class, SocketException.class);
+        }
+    }
+
+    @Test
+    void brokerWithBothKindsOfListenersFallsBackToTls(@TempDir Path meta) throws Exception {
+        var plain = new PlainPeerSockets(BrokerKey.open(meta, Optional.of(ClusterKey.random()), false));
+        var sockets = new MixedPeerSockets(plain, new TlsPeerSockets(member, false), () -> false);
+        for (int connection = 0; connection < 3; connection++) {
+            try (Socket socket = sockets.get()) {
+                socket.connect(address, 60_000);
+                new DataOutputStream(socket.getOutputStream()).writeLong(JOIN_MAGIC);
+                assertThat(accepted.poll(60, TimeUnit.SECONDS)).isNotNull();
+            }
+        }
+        assertThat(PlainPeerSockets.isAcceptedAt(address, 60_000)).isFalse();
     }
 
     @Test

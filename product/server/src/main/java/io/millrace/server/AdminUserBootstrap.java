@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
@@ -11,15 +12,17 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates the first user, {@code admin}, if all listeners require a password and the cluster has no user yet. In a new
+ * Creates the first user, {@code admin}, if there is a {@link #listener} for it and the cluster has no user yet. In a new
  * cluster it is a super user. The operator can provide the password. Otherwise it is random. It is written, with all other
  * settings that clients need, to {@code client.properties} in the data directory. Only the file's owner can read it.
  */
@@ -28,6 +31,8 @@ final class AdminUserBootstrap {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminUserBootstrap.class);
     private static final String FILE = "client.properties";
+    private static final Set<SecurityProtocol> WITH_LOGIN =
+            Set.of(SecurityProtocol.SASL_SSL, SecurityProtocol.SASL_PLAINTEXT);
 
     private final Supplier<ClusterImage> image;
     private final Commands commands;
@@ -47,6 +52,24 @@ final class AdminUserBootstrap {
         this.image = image;
         this.commands = commands;
         this.file = dataDirectory.resolve(FILE);
+    }
+
+    /**
+     * Selects the listener that the first user is for. Beside a first listener without authentication the user is created only on
+     * request, and not in a new cluster, whose super user is {@code User:ANONYMOUS}.
+     *
+     * @param requested whether the operator has provided a password for a broker that has run before
+     * @return empty if this start creates no user
+     */
+    static Optional<Endpoint> listener(List<Endpoint> endpoints, boolean requested) {
+        if (endpoints.stream().map(Endpoint::protocol).allMatch(WITH_LOGIN::contains)) {
+            return Optional.of(endpoints.getFirst());
+        }
+        return requested && endpoints.getFirst().protocol() == SecurityProtocol.PLAINTEXT
+                ? endpoints.stream()
+                        .filter(endpoint -> endpoint.protocol() == SecurityProtocol.SASL_SSL)
+                        .findFirst()
+                : Optional.empty();
     }
 
     Path file() {

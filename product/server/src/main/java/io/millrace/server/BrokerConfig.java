@@ -104,7 +104,7 @@ public record BrokerConfig(
                 newClusterId);
     }
 
-    /** Whether the brokers of the cluster use TLS among each other. They connect to the first listener. */
+    /** Whether all connections to and from other brokers have TLS. They connect to the first listener. */
     boolean hasTlsBetweenBrokers() {
         return listeners.getFirst().isTls();
     }

@@ -4,6 +4,7 @@ import io.millrace.broker.access.Administrators;
 import io.millrace.broker.access.ListenerLogins;
 import io.millrace.broker.access.LockoutGuard;
 import io.millrace.broker.api.ChangeSubmitter;
+import io.millrace.broker.cluster.join.StartCheck;
 import io.millrace.broker.lag.Await;
 import io.millrace.http.HttpSecurity;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
@@ -18,6 +19,7 @@ import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.SaslListener;
 import io.millrace.network.TlsListener;
+import io.millrace.network.peer.MixedPeerSockets;
 import io.millrace.network.peer.PlainPeerSockets;
 import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.security.BrokerKey;
@@ -51,7 +53,7 @@ final class BrokerListeners implements AutoCloseable {
     private final BrokerConfig config;
     /** Null if no listener uses TLS. */
     private final @Nullable TlsSetup tls;
-    /** Null if the brokers of the cluster use TLS among each other. */
+    /** Null if this broker requires TLS of the others. */
     private final @Nullable BrokerKey brokerKey;
 
     private final Map<String, InetSocketAddress> addresses = Collections.synchronizedMap(new LinkedHashMap<>());
@@ -89,10 +91,23 @@ final class BrokerListeners implements AutoCloseable {
                 if (addresses.isEmpty()) {
                     firstSecurity = httpSecurity(encrypted == null ? null : encrypted.clients(), authenticated);
                 }
+                TlsListener accepted = encrypted == null ? tlsForBrokers(listener) : encrypted;
                 addresses.put(
-                        listener.name(), network.listen(listener.name(), listener.address(), encrypted, authenticated));
+                        listener.name(), network.listen(listener.name(), listener.address(), accepted, authenticated));
             }
         }
+    }
+
+    /** Brokers that require TLS connect to the first listener like all others, also while it is still PLAINTEXT. */
+    private @Nullable TlsListener tlsForBrokers(ListenerConfig listener) throws IOException {
+        if (tls == null || listener.isSasl() || !listener.equals(config.listeners().getFirst())) {
+            return null;
+        }
+        ListenerConfig withCertificate = config.listeners().stream()
+                .filter(ListenerConfig::isTls)
+                .findFirst()
+                .orElseThrow();
+        return TlsListener.onlyForBrokers(tls.clients(withCertificate), tls.brokers());
     }
 
     /**
@@ -190,22 +205,34 @@ final class BrokerListeners implements AutoCloseable {
      * @param toMembers whether these are known as members of this broker's cluster
      */
     Supplier<Socket> brokerSockets(boolean toMembers) {
-        if (brokerKey != null) {
-            return new PlainPeerSockets(brokerKey);
+        BrokerKey key = brokerKey;
+        if (key == null) {
+            return new TlsPeerSockets(Objects.requireNonNull(tls).brokers(), toMembers);
         }
-        return tls == null ? Socket::new : new TlsPeerSockets(tls.brokers(), toMembers);
+        if (tls == null) {
+            return new PlainPeerSockets(key);
+        }
+        boolean isMember = UpgradableMetadataLog.isCluster(config.metadataDirectory());
+        return new MixedPeerSockets(
+                new PlainPeerSockets(key),
+                new TlsPeerSockets(tls.brokers(), toMembers),
+                () -> isMember && !key.isKnown());
     }
 
-    /** Authenticates brokers without TLS. Null if the brokers of the cluster use TLS among each other. */
+    /** Authenticates brokers without TLS. Null if this broker requires TLS of the others. */
     @Nullable
     BrokerKey brokerKey() {
         return brokerKey;
     }
 
-    /** Null if the brokers of the cluster do not use TLS among each other. */
+    /** Null if no listener uses TLS. */
     @Nullable
     BrokerTls brokerTls() {
-        return tls != null && config.hasTlsBetweenBrokers() ? tls.brokers() : null;
+        return tls == null ? null : tls.brokers();
+    }
+
+    StartCheck startCheck() {
+        return new TlsChangeCheck(config.hasTlsBetweenBrokers(), tls != null, new TlsProbe(brokerTls()));
     }
 
     /** See {@link SaslSetup#clientProperties}. */

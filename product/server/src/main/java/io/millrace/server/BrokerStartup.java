@@ -227,7 +227,8 @@ final class BrokerStartup {
         return ClusterNode.openMember(
                 settings,
                 network.router(),
-                network.listeners().advertised().getFirst().address());
+                network.listeners().advertised().getFirst().address(),
+                network.listeners().startCheck());
     }
 
     /**
@@ -268,6 +269,11 @@ final class BrokerStartup {
                 id -> {
                     var broker = metadata.log().image().brokers().get(id);
                     return broker != null && broker.fenced();
+                },
+                id -> {
+                    var broker = metadata.log().image().brokers().get(id);
+                    return config.hasTlsBetweenBrokers()
+                            || (id != metadata.brokerId() && broker != null && broker.requiresTls());
                 },
                 network.listeners().brokerTls(),
                 network.listeners().brokerKey(),
@@ -349,15 +355,13 @@ final class BrokerStartup {
         if (announcement.isPresent()) {
             StartupWait.applyUntilConfirmed(metadata.node().metadata(), announcement.get());
         }
-        if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
-            if (FirstSuperUser.isAnonymous(config.listeners())
-                    && AclSettings.of(values).superUsers().isEmpty()) {
-                FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
-            }
-            return Optional.empty();
+        if (FirstSuperUser.isAnonymous(config.listeners())
+                && AclSettings.of(values).superUsers().isEmpty()) {
+            FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
         }
-        if (SaslSetup.passwordMechanism(config, config.listeners().getFirst().name())
-                .isEmpty()) {
+        Optional<Endpoint> login = AdminUserBootstrap.listener(endpoints, isRestart && config.adminPassword().isPresent())
+                .filter(endpoint -> SaslSetup.passwordMechanism(config, endpoint.listener()).isPresent());
+        if (login.isEmpty()) {
             return Optional.empty();
         }
         var admin = new AdminUserBootstrap(
@@ -366,8 +370,8 @@ final class BrokerStartup {
                 config.adminPassword(),
                 !metadata.node().isMember(),
                 isRestart,
-                (user, password) -> network.listeners().clientProperties(endpoints.getFirst(), user, password));
-        metadata.log().subscribe(new ClientFileUpdates(admin.file(), endpoints.getFirst(), blocking));
+                (user, password) -> network.listeners().clientProperties(login.get(), user, password));
+        metadata.log().subscribe(new ClientFileUpdates(admin.file(), login.get(), blocking));
         return written;
     }
 

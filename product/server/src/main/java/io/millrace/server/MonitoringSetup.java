@@ -128,7 +128,10 @@ final class MonitoringSetup {
                 program.version(),
                 program.commit(),
                 clock.errorMs(),
-                clock.waitMs());
+                clock.waitMs(),
+                config.listeners().stream()
+                        .map(listener -> listener.protocol().name())
+                        .collect(Collectors.joining(",")));
     }
 
     private boolean isSecure(ListenerConfig listener) {

@@ -105,16 +105,17 @@ final class SaslSetup {
     }
 
     /**
-     * The properties with which a Java client authenticates at the first listener. Other clients need the same values.
+     * The properties with which a Java client authenticates at a listener. Other clients need the same values.
      */
     static ClientFile clientProperties(
             BrokerConfig config, Endpoint endpoint, @Nullable TlsSetup tls, String user, String password)
             throws IOException {
         String mechanism = passwordMechanism(config, endpoint.listener()).orElseThrow();
         var file = new ClientFile(endpoint.protocol(), mechanism, user, password);
-        ListenerConfig first = config.listeners().getFirst();
-        if (tls != null && first.isTls()) {
-            file.trust(tls.issuer(first));
+        for (ListenerConfig listener : config.listeners()) {
+            if (tls != null && listener.isTls() && listener.name().equals(endpoint.listener())) {
+                file.trust(tls.issuer(listener));
+            }
         }
         return file;
     }

@@ -3,6 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult.Refused;
 import io.millrace.metadata.FeatureLevel;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.types.Password;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,16 @@ class AdminUserBootstrapTest {
         start(Optional.empty(), true);
         assertThat(image.configs(new ConfigResource(ConfigResource.Type.BROKER, "")))
                 .containsEntry("super.users", "User:admin");
+    }
+
+    @Test
+    void createsUserBesidePlaintextOnlyOnRequest() {
+        var plain = new Endpoint("OLD", "host", 9092, SecurityProtocol.PLAINTEXT);
+        var tls = new Endpoint("NEW", "host", 9093, SecurityProtocol.SASL_SSL);
+        assertThat(AdminUserBootstrap.listener(List.of(tls), false)).contains(tls);
+        assertThat(AdminUserBootstrap.listener(List.of(plain, tls), true)).contains(tls);
+        assertThat(AdminUserBootstrap.listener(List.of(plain, tls), false)).isEmpty();
+        assertThat(AdminUserBootstrap.listener(List.of(plain), true)).isEmpty();
     }
 
     @Test

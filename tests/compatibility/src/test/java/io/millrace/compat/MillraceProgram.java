@@ -57,9 +57,10 @@ final class MillraceProgram implements BrokerProgram {
                         Checkout.root().resolve("millrace").toString()),
                 "start",
                 "--data",
-                BrokerProgram.logDirs(home, settings),
-                "--listen",
-                address.toString()));
+                BrokerProgram.logDirs(home, settings)));
+        if (!settings.containsKey("listeners")) {
+            command.addAll(List.of("--listen", address.toString()));
+        }
         if (!address.host().equals(Host.LOCAL.address()) && !settings.containsKey("ssl.client.auth")) {
             command.add("--insecure");
         }

@@ -38,7 +38,7 @@ public final class StartedBroker implements AutoCloseable {
     private final BrokerProgram program;
     private final Host host;
     private final Path home;
-    private final int port;
+    private int port;
     private final Map<String, String> settings;
     private final List<Pattern> expectedFailures = new ArrayList<>();
     private boolean closed;
@@ -141,6 +141,12 @@ public final class StartedBroker implements AutoCloseable {
     /** Changes a setting from the next start on. */
     public void set(String key, String value) {
         settings.put(key, value);
+    }
+
+    /** Changes the listeners of Millrace from the next start on. Each is NAME://HOST:PORT, and the first becomes {@link #bootstrap}. */
+    public void listenOn(String... listeners) {
+        port = Integer.parseInt(listeners[0].substring(listeners[0].lastIndexOf(':') + 1));
+        settings.put("listeners", String.join(",", listeners));
     }
 
     /** Sets the highest feature level that the program supports from its next start on, to simulate another version. */

@@ -140,7 +140,7 @@ public final class StartedCluster implements AutoCloseable {
         }
     }
 
-    private static boolean inSync(Admin admin, Collection<String> topics) {
+    public static boolean inSync(Admin admin, Collection<String> topics) {
         return JavaClients.done(admin.describeTopics(topics).allTopicNames()).values().stream()
                 .flatMap(topic -> topic.partitions().stream())
                 .allMatch(each -> each.leader() != null

@@ -181,6 +181,7 @@ public final class ActivityRows {
      * @param insecureListeners names of the listeners that lack TLS or authentication, separated by commas
      * @param version of its program; empty if unknown, like the commit
      * @param clockErrorMs see {@link io.millrace.metadata.clock.ClockStatus}, also for {@code expiryWaitMs}
+     * @param protocols the security protocols of its listeners in their order, separated by commas; empty if unknown
      */
     public record BrokerRow(
             int broker,
@@ -195,7 +196,8 @@ public final class ActivityRows {
             String version,
             String commit,
             long clockErrorMs,
-            long expiryWaitMs) {}
+            long expiryWaitMs,
+            String protocols) {}
 
     /**
      * The counters of a broker since its start.

@@ -215,7 +215,8 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
     private void logWait(List<QuorumMember> members) {
         if (members.size() > 1) {
             LOG.info(
-                    "Waiting for an active controller, which needs a majority of the voters {}",
+                    "Waiting for an active controller, which needs a majority of the voters {}. If all other brokers have changed"
+                            + " their addresses, start this one with --join and a new address",
                     members.stream()
                             .filter(QuorumMember::isVoter)
                             .map(QuorumMember::address)

@@ -3,6 +3,7 @@ package io.millrace.broker.cluster;
 import io.millrace.broker.cluster.join.BrokerRemovedException;
 import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
+import io.millrace.broker.cluster.join.StartCheck;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
@@ -91,7 +92,7 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @param address HOST:PORT where other brokers reach this one
      */
-    public static ClusterNode openMember(NodeSettings settings, PeerConnectionRouter router, String address)
+    public static ClusterNode openMember(NodeSettings settings, PeerConnectionRouter router, String address, StartCheck check)
             throws IOException {
         ClusterBootstrap bootstrap = new ClusterBootstrap(settings, router, address);
         router.expectQuorum();
@@ -101,7 +102,7 @@ public final class ClusterNode implements AutoCloseable {
                         || MetadataDamage.wasMember(settings.metaDirectory()))) {
             NodeIdentity identity = NodeIdentity.readOrCreate(settings.metaDirectory(), settings.nodeId());
             try {
-                return openMember(settings, router, bootstrap, identity);
+                return openMember(settings, router, bootstrap, identity, check);
             } catch (BrokerRemovedException e) {
                 if (settings.join().isEmpty()) {
                     throw e;
@@ -115,11 +116,11 @@ public final class ClusterNode implements AutoCloseable {
         Optional<NodeIdentity> assigned = bootstrap.join();
         return assigned.isEmpty()
                 ? openStandalone(settings, router)
-                : openMember(settings, router, bootstrap, assigned.get());
+                : openMember(settings, router, bootstrap, assigned.get(), check);
     }
 
     private static ClusterNode openMember(
-            NodeSettings settings, PeerConnectionRouter router, ClusterBootstrap bootstrap, NodeIdentity identity)
+            NodeSettings settings, PeerConnectionRouter router, ClusterBootstrap bootstrap, NodeIdentity identity, StartCheck check)
             throws IOException {
         router.claim(identity.directoryId());
         MetadataWitness witness = MetadataWitness.of(settings.metaDirectory(), identity);
@@ -129,7 +130,9 @@ public final class ClusterNode implements AutoCloseable {
         agreeOnKey(router, metadata);
         MemberMode member = new MemberMode(settings, identity, metadata);
         try {
+            check.run(identity.brokerId(), metadata.image());
             bootstrap.catchUp(identity, member.metadataQuorum());
+            check.run(identity.brokerId(), metadata.image());
             StartupWait.applyUntilConfirmed(
                     metadata, settings.admission(identity.brokerId(), identity.directoryId(), bootstrap.address()));
             member.awaitAgreedTime();

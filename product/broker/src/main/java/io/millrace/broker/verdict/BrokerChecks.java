@@ -47,6 +47,7 @@ public record BrokerChecks(Diagnosis diagnosis, CheckedReports reports) {
         checks.put("configuration", () -> configuration(brokers));
         checks.put("clocks", () -> clocks(diagnosis, brokers, askedMs, answeredMs, facts.clockName()));
         checks.put("certificates", () -> certificates(diagnosis, brokers, answeredMs));
+        checks.put("tls", () -> TlsChecks.run(diagnosis, brokers));
         checks.put("disks", () -> disks(diagnosis, reports.ofSelected(Subject.DISKS, DiskRow.class, DiskRow::broker)));
         checks.put("records", () -> DamageChecks.run(diagnosis, reports, brokers));
         checks.put("object store", new StoreChecks(diagnosis, reports)::run);

@@ -14,7 +14,7 @@ class BrokerChecksTest {
     private final Diagnosis diagnosis = new Diagnosis(finding -> findings.add(finding.level() + " " + finding.text()));
 
     private static BrokerRow broker(int id, long clockMs, long expiryDay) {
-        return new BrokerRow(id, clockMs, "", "", TimeUnit.DAYS.toMillis(expiryDay), 0, 0, 0, "", "", "", 0, 0);
+        return new BrokerRow(id, clockMs, "", "", TimeUnit.DAYS.toMillis(expiryDay), 0, 0, 0, "", "", "", 0, 0, "");
     }
 
     @Test
@@ -64,9 +64,9 @@ class BrokerChecksTest {
     void namesClocksThatTheBrokersThemselvesDoubt() {
         long hour = TimeUnit.HOURS.toMillis(1);
         List<BrokerRow> brokers = List.of(
-                new BrokerRow(1, 0, "", "", 0, 0, 0, 0, "", "", "", -7 * hour, 0),
-                new BrokerRow(2, 0, "", "", 0, 0, 0, 0, "", "", "", 7 * hour, hour),
-                new BrokerRow(3, 0, "", "", 0, 0, 0, 0, "", "", "", 0, hour));
+                new BrokerRow(1, 0, "", "", 0, 0, 0, 0, "", "", "", -7 * hour, 0, ""),
+                new BrokerRow(2, 0, "", "", 0, 0, 0, 0, "", "", "", 7 * hour, hour, ""),
+                new BrokerRow(3, 0, "", "", 0, 0, 0, 0, "", "", "", 0, hour, ""));
 
         diagnosis.check("clocks", () -> BrokerChecks.clocks(diagnosis, brokers, 0, 0, "this machine's"));
 

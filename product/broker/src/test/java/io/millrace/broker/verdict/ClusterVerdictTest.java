@@ -46,7 +46,7 @@ class ClusterVerdictTest {
         reports.put(
                 Subject.BROKERS,
                 new ActivityReport<>(
-                        List.of(new BrokerRow(1, 0, "", "", -1, 0, 0, 0, "", "", "", 0, 0)), List.of(), false));
+                        List.of(new BrokerRow(1, 0, "", "", -1, 0, 0, 0, "", "", "", 0, 0, "")), List.of(), false));
         List<Finding> all = new ArrayList<>();
         ClusterVerdict.run(new Diagnosis(all::add), new Facts(), null);
         return all;

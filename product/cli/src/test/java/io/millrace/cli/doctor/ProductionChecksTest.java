@@ -27,7 +27,7 @@ class ProductionChecksTest {
     }
 
     private static BrokerRow row(int broker, long heapBytes, long openFiles, String insecure) {
-        return new BrokerRow(broker, 0, "", "", 0, 0, heapBytes, openFiles, insecure, "", "", 0, 0);
+        return new BrokerRow(broker, 0, "", "", 0, 0, heapBytes, openFiles, insecure, "", "", 0, 0, "");
     }
 
     @Test

@@ -10,10 +10,16 @@ public final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator
     private static final int READS_PER_TURN = 4;
 
     private final FrameReader reader;
+    private boolean bypassesReader;
 
     public FrameAllocator(FrameReader reader) {
         this.reader = reader;
         maxMessagesPerRead(READS_PER_TURN);
+    }
+
+    /** Reads into separate buffers from now on, as TLS needs them. A channel cannot change its allocator after the first read. */
+    public void bypassReader() {
+        bypassesReader = true;
     }
 
     @Override
@@ -29,7 +35,7 @@ public final class FrameAllocator extends DefaultMaxMessagesRecvByteBufAllocator
 
         @Override
         public ByteBuf allocate(ByteBufAllocator allocator) {
-            return reader.readBuffer(allocator);
+            return bypassesReader ? allocator.directBuffer(guess()) : reader.readBuffer(allocator);
         }
     }
 }

@@ -74,6 +74,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private final IntPredicate isFenced;
     private final @Nullable BrokerTls tls;
     private final @Nullable BrokerKey key;
+    private final IntPredicate requiresTls;
     private final long responseNanosMax;
     private final int eventLoopsMax;
     private final Map<Integer, Destination> destinations = new ConcurrentHashMap<>();
@@ -96,12 +97,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     private boolean closed;
 
-    /**
-     * @param addresses finds a broker's address by its id; empty if it is not known
-     * @param tls null if the brokers of the cluster do not use TLS among each other
-     * @param key authenticates this broker without TLS; null with TLS
-     * @param responseMsMax {@code replica.socket.timeout.ms}
-     */
+    /** Creates connections that all have TLS, or none. */
     public BrokerConnections(
             int thisBrokerId,
             IntFunction<Optional<InetSocketAddress>> addresses,
@@ -110,6 +106,26 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             @Nullable BrokerKey key,
             long responseMsMax,
             int eventLoopsMax) {
+        this(thisBrokerId, addresses, isFenced, _ -> true, tls, key, responseMsMax, eventLoopsMax);
+    }
+
+    /**
+     * @param addresses finds a broker's address by its id; empty if it is not known
+     * @param requiresTls whether the connections to a broker need TLS
+     * @param tls null if this broker has no listener with TLS
+     * @param key authenticates this broker without TLS; null if all its connections need TLS
+     * @param responseMsMax {@code replica.socket.timeout.ms}
+     */
+    public BrokerConnections(
+            int thisBrokerId,
+            IntFunction<Optional<InetSocketAddress>> addresses,
+            IntPredicate isFenced,
+            IntPredicate requiresTls,
+            @Nullable BrokerTls tls,
+            @Nullable BrokerKey key,
+            long responseMsMax,
+            int eventLoopsMax) {
+        this.requiresTls = requiresTls;
         this.eventLoopsMax = eventLoopsMax;
         this.thisBrokerId = thisBrokerId;
         this.key = key;
@@ -253,7 +269,11 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
         @Override
         public boolean canAuthenticate() {
-            return tls != null || (key != null && (key.isAgreed() || brokerId == thisBrokerId));
+            return tlsToUse() != null || (key != null && (key.isAgreed() || brokerId == thisBrokerId));
+        }
+
+        private @Nullable BrokerTls tlsToUse() {
+            return requiresTls.test(brokerId) ? tls : null;
         }
 
         /** Without a file descriptor there is no channel, and Netty reports that on another thread. */
@@ -274,13 +294,14 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             }
             BrokerConnection connection = new BrokerConnection(canAuthenticate(), onRoom);
             CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
-            var _ = bootstrap(loop, connection).connect(address.get()).addListener((ChannelFutureListener)
-                    done -> opened(brokerId, done, connection, connected));
+            BrokerTls encryption = tlsToUse();
+            var _ = bootstrap(loop, connection, encryption != null).connect(address.get()).addListener((ChannelFutureListener)
+                    done -> opened(brokerId, encryption, done, connection, connected));
             return connected;
         }
     }
 
-    private Bootstrap bootstrap(EventLoop loop, BrokerConnection connection) {
+    private Bootstrap bootstrap(EventLoop loop, BrokerConnection connection, boolean hasTls) {
         return new Bootstrap()
                 .group(loop)
                 .channel(Epoll.isAvailable() ? EpollSocketChannel.class : NioSocketChannel.class)
@@ -292,7 +313,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
                     @Override
                     protected void initChannel(Channel channel) {
                         channels.add(channel);
-                        if (tls == null) {
+                        if (!hasTls) {
                             channel.config().setRecvByteBufAllocator(new FrameAllocator(connection.reader()));
                             channel.pipeline().addLast(connection);
                         }
@@ -302,6 +323,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     private void opened(
             int brokerId,
+            @Nullable BrokerTls encryption,
             ChannelFuture done,
             BrokerConnection connection,
             CompletableFuture<BrokerConnection> connected) {
@@ -309,7 +331,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             connected.completeExceptionally(done.cause());
             return;
         }
-        var _ = authenticate(brokerId, done.channel(), connection).whenComplete((_, failure) -> {
+        var _ = authenticate(brokerId, encryption, done.channel(), connection).whenComplete((_, failure) -> {
             if (failure == null) {
                 connected.complete(connection);
             } else {
@@ -318,9 +340,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         });
     }
 
-    private CompletableFuture<Void> authenticate(int brokerId, Channel channel, BrokerConnection connection) {
-        if (tls != null) {
-            return BrokerAuthClient.authenticate(tls, handshakes, channel, connection);
+    private CompletableFuture<Void> authenticate(int brokerId, @Nullable BrokerTls encryption, Channel channel, BrokerConnection connection) {
+        if (encryption != null) {
+            return BrokerAuthClient.authenticate(encryption, handshakes, channel, connection);
         }
         return key != null && connection.isAuthenticated()
                 ? BrokerKeyClient.authenticate(brokerId == thisBrokerId ? key::proofForItself : key::proof, channel)

@@ -28,6 +28,24 @@ public final class PlainPeerSockets implements Supplier<Socket> {
         return new AuthenticatingSocket();
     }
 
+    /** Whether a broker at this address accepts other brokers without TLS. Sends no proof. Blocks. */
+    public static boolean isAcceptedAt(SocketAddress address, int timeoutMs) {
+        try (Socket socket = new Socket()) {
+            socket.connect(address, timeoutMs);
+            socket.setSoTimeout(timeoutMs);
+            return requestChallenge(socket).length == BrokerKey.CHALLENGE_BYTES;
+        } catch (IOException noAnswer) {
+            return false;
+        }
+    }
+
+    /** The result is incomplete if the other end closes the connection. */
+    private static byte[] requestChallenge(Socket socket) throws IOException {
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(Long.BYTES).putLong(BrokerKey.MAGIC).array());
+        return socket.getInputStream().readNBytes(BrokerKey.CHALLENGE_BYTES);
+    }
+
     private final class AuthenticatingSocket extends Socket {
 
         @Override
@@ -41,11 +59,7 @@ public final class PlainPeerSockets implements Supplier<Socket> {
         }
 
         private void authenticate(SocketAddress address) throws IOException {
-            getOutputStream()
-                    .write(ByteBuffer.allocate(Long.BYTES)
-                            .putLong(BrokerKey.MAGIC)
-                            .array());
-            byte[] challenge = getInputStream().readNBytes(BrokerKey.CHALLENGE_BYTES);
+            byte[] challenge = requestChallenge(this);
             if (challenge.length < BrokerKey.CHALLENGE_BYTES) {
                 withoutProof.add(address);
                 throw new EOFException("it closed the connection when this broker wanted to authenticate");

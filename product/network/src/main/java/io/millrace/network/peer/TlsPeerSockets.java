@@ -6,11 +6,9 @@ import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketException;
-import java.util.Objects;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -30,13 +28,31 @@ public final class TlsPeerSockets implements Supplier<Socket> {
         this.toMembers = toMembers;
     }
 
+    /** The other broker accepts TLS, but does not prove the same cluster key. */
+    public static final class OtherKeyException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        OtherKeyException() {
+            super(BrokerTls.OTHER_KEY);
+        }
+    }
+
+    /** The other end accepts the connection, but not the TLS handshake. */
+    public static final class NoTlsException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NoTlsException(IOException cause) {
+            super(BrokerTls.NO_TLS, cause);
+        }
+    }
+
     /** Creates an unconnected socket. */
     @Override
     public Socket get() {
         return new AuthenticatedSocket();
     }
 
-    private final class AuthenticatedSocket extends Socket {
+    private final class AuthenticatedSocket extends DelegatingSocket {
         private final Socket plain = new Socket();
         private volatile @Nullable SSLSocket encrypted;
 
@@ -46,7 +62,7 @@ public final class TlsPeerSockets implements Supplier<Socket> {
             socket.getOutputStream().write(tls.greeting(End.CLIENT, socket.getSession()));
             byte[] proof = socket.getInputStream().readNBytes(BrokerTls.GREETING_BYTES);
             if (!tls.isGreeting(proof, End.SERVER, socket.getSession())) {
-                IOException otherKey = new IOException(BrokerTls.OTHER_KEY);
+                IOException otherKey = new OtherKeyException();
                 if (toMembers) {
                     call(address, timeoutMs, otherKey);
                 }
@@ -75,7 +91,7 @@ public final class TlsPeerSockets implements Supplier<Socket> {
                 socket.startHandshake();
                 return socket;
             } catch (SSLException | EOFException | SocketException e) {
-                throw new IOException(BrokerTls.NO_TLS, e);
+                throw new NoTlsException(e);
             }
         }
 
@@ -97,43 +113,13 @@ public final class TlsPeerSockets implements Supplier<Socket> {
             return encrypted().getOutputStream();
         }
 
-        @Override
-        public void setSoTimeout(int timeoutMs) throws SocketException {
-            plain.setSoTimeout(timeoutMs);
-        }
-
-        @Override
-        public void setTcpNoDelay(boolean on) throws SocketException {
-            plain.setTcpNoDelay(on);
-        }
-
-        @Override
-        public void setKeepAlive(boolean on) throws SocketException {
-            plain.setKeepAlive(on);
-        }
-
-        @Override
-        public SocketAddress getRemoteSocketAddress() {
-            return Objects.requireNonNullElse(plain.getRemoteSocketAddress(), new InetSocketAddress(0));
-        }
-
-        @Override
-        public boolean isClosed() {
-            return plain.isClosed();
-        }
-
         /**
-         * Closes the connection without a TLS close message, which would wait for a thread that is writing. The
-         * protocols used here recognise an incomplete message by themselves.
+         * Closing it sends no TLS close message, which would wait for a thread that is writing. The protocols used here recognise an
+         * incomplete message by themselves.
          */
         @Override
-        public void close() throws IOException {
-            plain.close();
-        }
-
-        @Override
-        public String toString() {
-            return plain.toString();
+        Socket delegate() {
+            return plain;
         }
     }
 }

@@ -46,7 +46,7 @@ public final class BrokerTls {
     /** Error message if the handshake fails. */
     public static final String NO_TLS =
             "it does not accept TLS connections from brokers. Use TLS for the first listener of all brokers of a"
-                    + " cluster, or of none";
+                    + " cluster, or of none. To change a running cluster, first give each broker a second listener with TLS";
 
     /** Error message if the other broker closes the connection after the greeting, or sends a wrong proof. */
     public static final String OTHER_KEY =

@@ -22,6 +22,12 @@ record BrokerAddresses(int brokerId, Supplier<ClusterImage> image, Supplier<Opti
         return broker == brokerId ? ownListener.get().map(BrokerAddresses::connectable) : registered(broker);
     }
 
+    /** Whether another broker accepts only connections with TLS. */
+    boolean requiresTls(int broker) {
+        BrokerRegistration registration = image.get().brokers().get(broker);
+        return broker != brokerId && registration != null && registration.requiresTls();
+    }
+
     private static InetSocketAddress connectable(InetSocketAddress listener) {
         return listener.getAddress().isAnyLocalAddress()
                 ? new InetSocketAddress(InetAddress.getLoopbackAddress(), listener.getPort())

@@ -263,18 +263,15 @@ final class BrokerStartup {
     }
 
     private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
+        var addresses = new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress);
         BrokerConnections connections = opened.add(new BrokerConnections(
                 metadata.brokerId(),
-                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
+                addresses,
                 id -> {
                     var broker = metadata.log().image().brokers().get(id);
                     return broker != null && broker.fenced();
                 },
-                id -> {
-                    var broker = metadata.log().image().brokers().get(id);
-                    return config.hasTlsBetweenBrokers()
-                            || (id != metadata.brokerId() && broker != null && broker.requiresTls());
-                },
+                id -> config.hasTlsBetweenBrokers() || addresses.requiresTls(id),
                 network.listeners().brokerTls(),
                 network.listeners().brokerKey(),
                 ReplicationSettings.responseMsMax(values),

@@ -73,7 +73,7 @@ class TlsChangeCheckTest {
     @Test
     void refusesToRemovePlaintextBeforeAllBrokersHaveTlsAndTheKey() {
         assertThat(start(Own.ONLY_TLS, PLAINTEXT, TlsAnswer.NO_TLS, true))
-                .contains("broker 1 at other:9092 does not accept TLS", "PLAINTEXT listener first");
+                .contains("Broker 1 at other:9092 does not accept TLS", "PLAINTEXT listener first");
         assertThat(start(Own.ONLY_TLS, PLAINTEXT, TlsAnswer.OTHER_KEY, true))
                 .contains("has another cluster key", "--join-key-file");
     }

@@ -38,7 +38,7 @@ final class RunningClients implements AutoCloseable {
     }
 
     private void run(JavaClients clients, String topic) {
-        var producer = clients.producer(Map.of("delivery.timeout.ms", (int) LIMIT.toMillis(), "linger.ms", 50));
+        var producer = clients.producer(Map.of("delivery.timeout.ms", (int) LIMIT.toMillis(), "linger.ms", 200));
         try (var consumer = clients.consumer(Map.of("group.id", name, "enable.auto.commit", true))) {
             consumer.subscribe(List.of(topic));
             for (int number = 0; running; number++) {
@@ -55,7 +55,7 @@ final class RunningClients implements AutoCloseable {
                     producer.flush();
                     flushed = true;
                 }
-                for (var record : consumer.poll(Duration.ofMillis(20))) {
+                for (var record : consumer.poll(Duration.ofMillis(100))) {
                     if (record.value().startsWith(name) && consumed.add(record.value())) {
                         consumedByPartition.incrementAndGet(record.partition());
                     }

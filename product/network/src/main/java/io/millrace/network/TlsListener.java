@@ -116,7 +116,8 @@ public final class TlsListener {
 
         @Override
         protected void onLookupComplete(
-                ChannelHandlerContext context, @Nullable String serverName, Future<Boolean> lookup) throws SSLException {
+                ChannelHandlerContext context, @Nullable String serverName, Future<Boolean> lookup)
+                throws SSLException {
             boolean isBroker = lookup.getNow();
             if (onlyForBrokers && !isBroker) {
                 throw new SSLException("this listener is PLAINTEXT. Give the client the port of the listener with TLS");

@@ -164,7 +164,8 @@ class TlsListenerTest {
     @Test
     void servesPlaintextClientsAndBrokersWithTlsAtOnePort() throws Exception {
         address = listenWithTlsOnlyForBrokers();
-        assertThat(heartbeat(member, 7).get(60, TimeUnit.SECONDS).throttleTimeMs()).isEqualTo(7);
+        assertThat(heartbeat(member, 7).get(60, TimeUnit.SECONDS).throttleTimeMs())
+                .isEqualTo(7);
         try (TestClient client = new TestClient(address)) {
             client.send(ApiKeys.HEARTBEAT, 4, 1, new HeartbeatRequestData().setGenerationId(7));
             assertThat(client.receive()).isNotNull();

@@ -100,7 +100,9 @@ final class BrokerListeners implements AutoCloseable {
 
     /** Brokers that require TLS connect to the first listener like all others, also while it is still PLAINTEXT. */
     private @Nullable TlsListener tlsForBrokers(ListenerConfig listener) throws IOException {
-        if (tls == null || listener.isSasl() || !listener.equals(config.listeners().getFirst())) {
+        if (tls == null
+                || listener.isSasl()
+                || !listener.equals(config.listeners().getFirst())) {
             return null;
         }
         ListenerConfig withCertificate = config.listeners().stream()

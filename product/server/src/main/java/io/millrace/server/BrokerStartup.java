@@ -263,7 +263,8 @@ final class BrokerStartup {
     }
 
     private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
-        var addresses = new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress);
+        var addresses =
+                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress);
         BrokerConnections connections = opened.add(new BrokerConnections(
                 metadata.brokerId(),
                 addresses,
@@ -356,8 +357,10 @@ final class BrokerStartup {
                 && AclSettings.of(values).superUsers().isEmpty()) {
             FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
         }
-        Optional<Endpoint> login = AdminUserBootstrap.listener(endpoints, isRestart && config.adminPassword().isPresent())
-                .filter(endpoint -> SaslSetup.passwordMechanism(config, endpoint.listener()).isPresent());
+        Optional<Endpoint> login = AdminUserBootstrap.listener(
+                        endpoints, isRestart && config.adminPassword().isPresent())
+                .filter(endpoint ->
+                        SaslSetup.passwordMechanism(config, endpoint.listener()).isPresent());
         if (login.isEmpty()) {
             return Optional.empty();
         }

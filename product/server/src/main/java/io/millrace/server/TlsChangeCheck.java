@@ -43,8 +43,7 @@ record TlsChangeCheck(boolean requiresTls, boolean hasTls, Probe probe) implemen
             String address = other.endpoints().getFirst().address();
             Optional<String> obstacle = obstacle(address);
             if (obstacle.isPresent()) {
-                throw new IOException("Broker " + other.id() + " at " + address + ' '
-                        + obstacle.get() + MANUAL);
+                throw new IOException("Broker " + other.id() + " at " + address + ' ' + obstacle.get() + MANUAL);
             }
         }
     }

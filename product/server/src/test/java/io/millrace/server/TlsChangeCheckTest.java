@@ -8,9 +8,9 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.server.TlsChangeCheck.TlsAnswer;
 import java.io.IOException;
 import java.util.List;
@@ -91,7 +91,8 @@ class TlsChangeCheckTest {
         assertThat(start(Own.ONLY_TLS, PLAINTEXT, TlsAnswer.NONE, false)).isEqualTo(STARTS);
         assertThat(start(Own.ONLY_TLS, PLAINTEXT, TlsAnswer.SAME_KEY, false)).isEqualTo(STARTS);
         assertThat(start(Own.ONLY_PLAINTEXT, SASL_SSL, TlsAnswer.NO_TLS, true)).isEqualTo(STARTS);
-        assertThat(start(Own.ONLY_PLAINTEXT, SASL_SSL, TlsAnswer.OTHER_KEY, true)).isEqualTo(STARTS);
+        assertThat(start(Own.ONLY_PLAINTEXT, SASL_SSL, TlsAnswer.OTHER_KEY, true))
+                .isEqualTo(STARTS);
     }
 
     @Test
@@ -108,7 +109,9 @@ class TlsChangeCheckTest {
     @Test
     void ignoresFencedBrokersAndItsOwnLastRun() {
         var withoutTls = new Answers(TlsAnswer.NO_TLS, true);
-        assertThat(start(0, Own.ONLY_TLS, registered(PLAINTEXT, true), withoutTls)).isEqualTo(STARTS);
-        assertThat(start(1, Own.ONLY_TLS, registered(PLAINTEXT, false), withoutTls)).isEqualTo(STARTS);
+        assertThat(start(0, Own.ONLY_TLS, registered(PLAINTEXT, true), withoutTls))
+                .isEqualTo(STARTS);
+        assertThat(start(1, Own.ONLY_TLS, registered(PLAINTEXT, false), withoutTls))
+                .isEqualTo(STARTS);
     }
 }

@@ -92,8 +92,8 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @param address HOST:PORT where other brokers reach this one
      */
-    public static ClusterNode openMember(NodeSettings settings, PeerConnectionRouter router, String address, StartCheck check)
-            throws IOException {
+    public static ClusterNode openMember(
+            NodeSettings settings, PeerConnectionRouter router, String address, StartCheck check) throws IOException {
         ClusterBootstrap bootstrap = new ClusterBootstrap(settings, router, address);
         router.expectQuorum();
         boolean joinsFirstCluster = !settings.join().isEmpty() && !NodeIdentity.isMember(settings.metaDirectory());
@@ -120,7 +120,11 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private static ClusterNode openMember(
-            NodeSettings settings, PeerConnectionRouter router, ClusterBootstrap bootstrap, NodeIdentity identity, StartCheck check)
+            NodeSettings settings,
+            PeerConnectionRouter router,
+            ClusterBootstrap bootstrap,
+            NodeIdentity identity,
+            StartCheck check)
             throws IOException {
         router.claim(identity.directoryId());
         MetadataWitness witness = MetadataWitness.of(settings.metaDirectory(), identity);

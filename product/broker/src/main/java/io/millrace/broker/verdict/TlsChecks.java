@@ -25,7 +25,8 @@ final class TlsChecks {
                     Level.WARNING,
                     UNFINISHED + "Brokers without a listener for TLS",
                     ids(brokers, row -> !hasTls(row)),
-                    "Restart them one at a time with that listener as their second, and with the cluster key." + MANUAL);
+                    "Restart them one at a time with that listener as their second, and with the cluster key."
+                            + MANUAL);
         } else if (brokers.stream().map(TlsChecks::requiresTls).distinct().count() > 1) {
             diagnosis.addForAny(
                     Level.WARNING,

@@ -27,7 +27,9 @@ class TlsChecksTest {
         assertThat(findings(BOTH, "PLAINTEXT")).startsWith("WARNING").endsWith("without a listener for TLS: 1.");
         assertThat(findings(BOTH, BOTH)).startsWith("HINT").endsWith("also listen without TLS: 0, 1.");
         assertThat(findings("SASL_SSL", BOTH)).startsWith("WARNING").endsWith("other brokers without TLS: 1.");
-        assertThat(findings("SASL_SSL", "SASL_SSL,PLAINTEXT")).startsWith("HINT").endsWith("without TLS: 1.");
+        assertThat(findings("SASL_SSL", "SASL_SSL,PLAINTEXT"))
+                .startsWith("HINT")
+                .endsWith("without TLS: 1.");
         assertThat(findings("SASL_SSL", "SSL")).isEqualTo("OK Every listener uses TLS.");
     }
 

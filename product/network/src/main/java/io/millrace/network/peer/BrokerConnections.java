@@ -295,8 +295,10 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             BrokerConnection connection = new BrokerConnection(canAuthenticate(), onRoom);
             CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
             BrokerTls encryption = tlsToUse();
-            var _ = bootstrap(loop, connection, encryption != null).connect(address.get()).addListener((ChannelFutureListener)
-                    done -> opened(brokerId, encryption, done, connection, connected));
+            var _ = bootstrap(loop, connection, encryption != null)
+                    .connect(address.get())
+                    .addListener(
+                            (ChannelFutureListener) done -> opened(brokerId, encryption, done, connection, connected));
             return connected;
         }
     }
@@ -340,7 +342,8 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         });
     }
 
-    private CompletableFuture<Void> authenticate(int brokerId, @Nullable BrokerTls encryption, Channel channel, BrokerConnection connection) {
+    private CompletableFuture<Void> authenticate(
+            int brokerId, @Nullable BrokerTls encryption, Channel channel, BrokerConnection connection) {
         if (encryption != null) {
             return BrokerAuthClient.authenticate(encryption, handshakes, channel, connection);
         }

@@ -232,7 +232,8 @@ class ClusterNodeTest {
             int port = secondServer
                     .listen("TEST", new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), null, null)
                     .getPort();
-            ClusterNode second = ClusterNode.openMember(settings("second", address), secondRouter, "127.0.0.1:" + port, (_, _) -> {});
+            ClusterNode second = ClusterNode.openMember(
+                    settings("second", address), secondRouter, "127.0.0.1:" + port, (_, _) -> {});
             apply(second, new RegisterBroker(new BrokerRegistration(1, OTHER_DIRECTORY, 0, List.of(), null, true)));
             apply(second, new CreateTopic("t", TOPIC, List.of(List.of(0, 1), List.of(0, 1)), Map.of()));
             register(second, port);

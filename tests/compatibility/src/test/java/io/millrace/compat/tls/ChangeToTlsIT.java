@@ -36,7 +36,8 @@ final class ChangeToTlsIT {
     @TempDir
     Path folder = Path.of("");
 
-    private final StartedCluster cluster = StartedCluster.start("to-tls", SIZE, Map.of("offsets.topic.num.partitions", "3", "console.listen", "off"));
+    private final StartedCluster cluster =
+            StartedCluster.start("to-tls", SIZE, Map.of("offsets.topic.num.partitions", "3", "console.listen", "off"));
     private final List<String> plain = cluster.brokers().stream()
             .map(broker -> "PLAINTEXT://" + broker.bootstrap())
             .toList();
@@ -67,7 +68,9 @@ final class ChangeToTlsIT {
         try (var old = new RunningClients(operator, "old", topic, SIZE)) {
             old.awaitProgress();
             cluster.broker(0).millrace("cluster", "upgrade", "--execute").assertSucceeded();
-            cluster.broker(0).millrace("config", "set", "super.users=User:ANONYMOUS;User:admin").assertSucceeded();
+            cluster.broker(0)
+                    .millrace("config", "set", "super.users=User:ANONYMOUS;User:admin")
+                    .assertSucceeded();
             addSecondListeners(old);
 
             operator = clients(data(0).resolve("client.properties"));
@@ -167,8 +170,10 @@ final class ChangeToTlsIT {
                     .atMost(JavaClients.LIMIT)
                     .ignoreExceptions()
                     .until(() -> {
-                        JavaClients.done(admin.electLeaders(ElectionType.PREFERRED, null).partitions());
-                        var topics = JavaClients.done(admin.describeTopics(List.of(topic)).allTopicNames());
+                        JavaClients.done(
+                                admin.electLeaders(ElectionType.PREFERRED, null).partitions());
+                        var topics = JavaClients.done(
+                                admin.describeTopics(List.of(topic)).allTopicNames());
                         return JavaClients.at(topics, topic).partitions().stream()
                                         .map(partition -> partition.leader().id())
                                         .distinct()
@@ -184,7 +189,10 @@ final class ChangeToTlsIT {
             var command = new ArrayList<>(List.of("curl", "-sS", "--fail-with-body", "--noproxy", "*"));
             command.addAll(List.of(options));
             command.addAll(List.of(
-                    "-H", "Content-Type: text/plain", "-d", value,
+                    "-H",
+                    "Content-Type: text/plain",
+                    "-d",
+                    value,
                     server + "/v1/topics/" + topic + "/records?partition=" + partition));
             ForkedCommand.of(command).run().assertSucceeded();
             acknowledged.add(value);
@@ -197,7 +205,11 @@ final class ChangeToTlsIT {
 
     private String asAdmin(String... arguments) {
         var all = new ArrayList<>(List.of(arguments));
-        all.addAll(List.of("--timeout", "60", "--client-config", data(0).resolve("client.properties").toString()));
+        all.addAll(List.of(
+                "--timeout",
+                "60",
+                "--client-config",
+                data(0).resolve("client.properties").toString()));
         return millrace(all);
     }
 

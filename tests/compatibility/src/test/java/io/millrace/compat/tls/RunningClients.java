@@ -44,13 +44,14 @@ final class RunningClients implements AutoCloseable {
             for (int number = 0; running; number++) {
                 if (producing) {
                     String value = name + '-' + number;
-                    var _ = producer.send(new ProducerRecord<>(topic, number % partitions, null, value), (_, failure) -> {
-                        if (failure == null) {
-                            acknowledged.add(value);
-                        } else {
-                            failures.add(failure);
-                        }
-                    });
+                    var _ = producer.send(
+                            new ProducerRecord<>(topic, number % partitions, null, value), (_, failure) -> {
+                                if (failure == null) {
+                                    acknowledged.add(value);
+                                } else {
+                                    failures.add(failure);
+                                }
+                            });
                 } else if (!flushed) {
                     producer.flush();
                     flushed = true;

@@ -30,6 +30,8 @@ import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.ClientFileUpdates;
 import io.millrace.server.settings.KeyStoreUpdates;
+import io.millrace.server.tls.TlsChangeCheck;
+import io.millrace.server.tls.TlsProbe;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

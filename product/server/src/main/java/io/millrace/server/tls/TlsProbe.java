@@ -1,11 +1,11 @@
-package io.millrace.server;
+package io.millrace.server.tls;
 
 import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.network.peer.PlainPeerSockets;
 import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.tls.BrokerTls;
-import io.millrace.server.TlsChangeCheck.TlsAnswer;
+import io.millrace.server.tls.TlsChangeCheck.TlsAnswer;
 import java.io.IOException;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param own null if this broker has no TLS. Every other key then counts as a different one
  */
-record TlsProbe(@Nullable BrokerTls own) implements TlsChangeCheck.Probe {
+public record TlsProbe(@Nullable BrokerTls own) implements TlsChangeCheck.Probe {
     private static final int TIMEOUT_MS = 10_000;
 
     @Override

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.tls;
 
 import static org.apache.kafka.common.security.auth.SecurityProtocol.PLAINTEXT;
 import static org.apache.kafka.common.security.auth.SecurityProtocol.SASL_SSL;
@@ -11,7 +11,7 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.command.CommandProcessor;
-import io.millrace.server.TlsChangeCheck.TlsAnswer;
+import io.millrace.server.tls.TlsChangeCheck.TlsAnswer;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.Uuid;

@@ -1,4 +1,4 @@
-package io.millrace.server;
+package io.millrace.server.tls;
 
 import io.millrace.broker.cluster.join.StartCheck;
 import io.millrace.metadata.BrokerRegistration;
@@ -15,10 +15,10 @@ import java.util.Optional;
  * @param requiresTls whether the first listener of this broker has TLS
  * @param hasTls whether any of its listeners has
  */
-record TlsChangeCheck(boolean requiresTls, boolean hasTls, Probe probe) implements StartCheck {
+public record TlsChangeCheck(boolean requiresTls, boolean hasTls, Probe probe) implements StartCheck {
     private static final String MANUAL = ". See 'Change a running cluster to TLS' in docs/security.md";
 
-    enum TlsAnswer {
+    public enum TlsAnswer {
         NONE,
         NO_TLS,
         OTHER_KEY,
@@ -26,7 +26,7 @@ record TlsChangeCheck(boolean requiresTls, boolean hasTls, Probe probe) implemen
     }
 
     /** Connects to the HOST:PORT of another broker. */
-    interface Probe {
+    public interface Probe {
         TlsAnswer withTls(String address);
 
         boolean acceptsPlaintext(String address);

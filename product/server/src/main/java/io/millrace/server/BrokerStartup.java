@@ -231,7 +231,8 @@ final class BrokerStartup {
         return ClusterNode.openMember(
                 settings,
                 network.router(),
-                network.listeners().advertised().getFirst().address());
+                network.listeners().advertised().getFirst().address(),
+                network.listeners().startCheck());
     }
 
     /**
@@ -266,13 +267,16 @@ final class BrokerStartup {
     }
 
     private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
+        var addresses =
+                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress);
         BrokerConnections connections = opened.add(new BrokerConnections(
                 metadata.brokerId(),
-                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
+                addresses,
                 id -> {
                     var broker = metadata.log().image().brokers().get(id);
                     return broker != null && broker.fenced();
                 },
+                id -> config.hasTlsBetweenBrokers() || addresses.requiresTls(id),
                 network.listeners().brokerTls(),
                 network.listeners().brokerKey(),
                 ReplicationSettings.responseMsMax(values),
@@ -360,15 +364,15 @@ final class BrokerStartup {
         if (announcement.isPresent()) {
             StartupWait.applyUntilConfirmed(metadata.node().metadata(), announcement.get());
         }
-        if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
-            if (FirstSuperUser.isAnonymous(config.listeners())
-                    && AclSettings.of(values).superUsers().isEmpty()) {
-                FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
-            }
-            return Optional.empty();
+        if (FirstSuperUser.isAnonymous(config.listeners())
+                && AclSettings.of(values).superUsers().isEmpty()) {
+            FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
         }
-        if (SaslSetup.passwordMechanism(config, config.listeners().getFirst().name())
-                .isEmpty()) {
+        Optional<Endpoint> login = AdminUserBootstrap.listener(
+                        endpoints, isRestart && config.adminPassword().isPresent())
+                .filter(endpoint ->
+                        SaslSetup.passwordMechanism(config, endpoint.listener()).isPresent());
+        if (login.isEmpty()) {
             return Optional.empty();
         }
         var admin = new AdminUserBootstrap(
@@ -377,8 +381,8 @@ final class BrokerStartup {
                 config.adminPassword(),
                 !metadata.node().isMember(),
                 isRestart,
-                (user, password) -> network.listeners().clientProperties(endpoints.getFirst(), user, password));
-        metadata.log().subscribe(new ClientFileUpdates(admin.file(), endpoints.getFirst(), blocking));
+                (user, password) -> network.listeners().clientProperties(login.get(), user, password));
+        metadata.log().subscribe(new ClientFileUpdates(admin.file(), login.get(), blocking));
         return written;
     }
 

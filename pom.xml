@@ -76,6 +76,7 @@
     <!-- The jar with the native library. Without a classifier it has those of all platforms, and is the only one for macOS. -->
     <duckdb.classifier/>
     <jose4j.version>0.9.6</jose4j.version>
+    <nimbus.oidc.version>11.39</nimbus.oidc.version>
     <jspecify.version>1.0.0</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -298,6 +299,11 @@
         <groupId>org.bitbucket.b_c</groupId>
         <artifactId>jose4j</artifactId>
         <version>${jose4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>oauth2-oidc-sdk</artifactId>
+        <version>${nimbus.oidc.version}</version>
       </dependency>
       <dependency>
         <groupId>org.pcollections</groupId>

@@ -36,6 +36,11 @@
       <artifactId>jose4j</artifactId>
     </dependency>
     <dependency>
+      <!-- the client of OpenID Connect -->
+      <groupId>com.nimbusds</groupId>
+      <artifactId>oauth2-oidc-sdk</artifactId>
+    </dependency>
+    <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>

@@ -123,7 +123,10 @@ interface Reads {
   users: Rows<{ name: string; mechanisms: string[]; groups: string[]; unrestricted: boolean }>;
   acls: Rows<Acl> & { enforced: boolean };
   quotas: Rows<Quota>;
+  'login-options': { password: boolean; provider: string | null };
 }
+
+interface ProviderTokens { token: string; refreshToken: string; lifetimeMs: number }
 
 type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-topic' | 'purge-topic' | 'delete-topic'
   | 'configure-group' | 'delete-group' | 'configure-broker' | 'uncordon' | 'cancel-moves' | 'set-user'
@@ -132,6 +135,9 @@ type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-top
 /** The answers to POST /api/NAME. */
 interface Changes extends Record<PlainChange, object> {
   login: { token: string };
+  'sso-begin': { url: string; state: string; nonce: string; verifier: string };
+  'sso-end': ProviderTokens;
+  'sso-revoke': { revoked: boolean };
   'add-acl': { warning: string | null };
   produce: { partition: number; offset: number };
   'send-again': { sent: number; failure?: string; throttled?: boolean };

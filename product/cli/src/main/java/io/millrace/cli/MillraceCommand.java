@@ -7,6 +7,8 @@ import io.millrace.cli.command.CommandGroup;
 import io.millrace.cli.completion.CompletionCommand;
 import io.millrace.cli.config.ConfigCommand;
 import io.millrace.cli.context.ContextCommand;
+import io.millrace.cli.context.LoginCommand;
+import io.millrace.cli.context.LogoutCommand;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.group.GroupCommand;
 import io.millrace.cli.group.QueueCommand;
@@ -55,6 +57,8 @@ import picocli.CommandLine.Option;
             LogCommand.class,
             BenchCommand.class,
             DoctorCommand.class,
+            LoginCommand.class,
+            LogoutCommand.class,
             ContextCommand.class,
             CompletionCommand.class
         },
@@ -72,7 +76,7 @@ import picocli.CommandLine.Option;
               0  success
               1  the operation failed or was rejected
               2  invalid options or configuration
-              3  no broker or schema registry responded
+              3  no broker, schema registry or identity provider responded
               4  no such topic, partition, group, transaction or subject\
             """)
 final class MillraceCommand extends CommandGroup implements IVersionProvider {

@@ -41,8 +41,12 @@ public final class TokenLogins implements AuthenticateCallbackHandler {
         }
     }
 
+    static String publicKeys() {
+        return new JsonWebKeySet(KEY).toJson();
+    }
+
     static Map<String, String> brokerSettings(Path folder) throws IOException {
-        Path keys = Files.writeString(folder.resolve("keys.json"), new JsonWebKeySet(KEY).toJson());
+        Path keys = Files.writeString(folder.resolve("keys.json"), publicKeys());
         return Map.of(
                 "sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER",
                 "sasl.oauthbearer.jwks.endpoint.url", keys.toUri().toString(),
@@ -71,8 +75,12 @@ public final class TokenLogins implements AuthenticateCallbackHandler {
         claims.setIssuedAtToNow();
         claims.setExpirationTime(NumericDate.fromMilliseconds(expiryMs));
         claims.setClaim("realm", Map.of("groups", groups));
+        return signed(claims.toJson());
+    }
+
+    static String signed(String claims) {
         var signature = new JsonWebSignature();
-        signature.setPayload(claims.toJson());
+        signature.setPayload(claims);
         signature.setKey(KEY.getPrivateKey());
         signature.setAlgorithmHeaderValue("ES256");
         try {

@@ -15,10 +15,12 @@ import io.millrace.http.RequestGuard;
 import io.millrace.security.admission.JsonCost;
 import io.millrace.security.admission.OverBudgetException;
 import io.millrace.security.admission.SharedBudget;
+import io.millrace.security.oidc.OidcSettings;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -40,6 +42,7 @@ final class ConsoleApi implements AutoCloseable {
     private final ConsoleSources sources;
     private final Executor blocking;
     private final HttpLogins logins;
+    private final Optional<SingleSignOn> signOn;
 
     private final RequestGuard guard;
 
@@ -50,13 +53,19 @@ final class ConsoleApi implements AutoCloseable {
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("console-requests").factory());
 
-    ConsoleApi(ConsoleSources sources, RequestGuard guard, HttpLogins logins, LagHistory history, Executor blocking) {
+    ConsoleApi(ConsoleSources sources, RequestGuard guard, HttpLogins logins, Optional<OidcSettings> provider, LagHistory history, Executor blocking) {
         this.sources = sources;
         this.blocking = blocking;
         this.logins = logins;
         this.guard = guard;
+        this.signOn = provider.map(settings -> new SingleSignOn(settings, logins));
         // A route without a login stays in the small budget of its address.
         routes.on("POST", PATH + "login", this::logIn).on("POST", PATH + "logout", this::logOut);
+        routes.on("GET", PATH + "login-options", _ -> loginOptions().now());
+        onSignOn("sso-begin", (flow, request, _) -> flow.begin(request));
+        onSignOn("sso-end", SingleSignOn::end);
+        onSignOn("sso-renew", SingleSignOn::renew);
+        onSignOn("sso-revoke", (flow, request, _) -> flow.revoke(request));
         new ConsoleRoutes(history)
                 .all()
                 .forEach(route -> routes.on(route.method(), PATH + route.name(), call -> admit(call, route)));
@@ -79,8 +88,9 @@ final class ConsoleApi implements AutoCloseable {
     }
 
     private CompletableFuture<HttpAnswer> admit(HttpCall call, ConsoleRoutes.Route route) {
-        return call.blocking(() -> new UserGateway(
-                        sources, blocking, eventLoop, logins.principal(call), client(call), call::memory))
+        return logins.principalOfPage(call, client(call))
+                .thenCompose(user -> call.blocking(
+                        () -> new UserGateway(sources, blocking, eventLoop, user, client(call), call::memory)))
                 .thenCompose(gateway -> call.admit(gateway.requester())
                         .thenCompose(_ -> body(call, route, gateway))
                         .thenCompose(body -> call.blockingInTurn(turns, () -> serve(call, route, gateway, body))));
@@ -107,6 +117,23 @@ final class ConsoleApi implements AutoCloseable {
         var text = new ChargedBytes(call.memory());
         json.writeTo(text);
         return new HttpAnswer(200, JSON, text);
+    }
+
+    private HttpAnswer loginOptions() {
+        return json(
+                200,
+                new JsonObject()
+                        .put("password", logins.acceptPasswords())
+                        .put("provider", signOn.map(SingleSignOn::providerHost).orElse(null)));
+    }
+
+    private void onSignOn(String name, SingleSignOn.Step step) {
+        routes.on("POST", PATH + name, call -> signOn.map(flow -> call.wholeBody(LOGIN_BYTES_MAX)
+                        .thenCompose(body -> call.blocking(() -> parse(call, body)))
+                        .thenCompose(request -> flow.run(step, call, request, client(call)))
+                        .thenApply(result -> json(200, result)))
+                .orElseGet(() -> CompletableFuture.failedFuture(
+                        new ConsoleException("This broker has no single sign-on. Set oidc.issuer on all brokers"))));
     }
 
     private CompletableFuture<HttpAnswer> logIn(HttpCall call) {

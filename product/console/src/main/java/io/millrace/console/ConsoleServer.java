@@ -14,6 +14,8 @@ import io.millrace.http.PublicUrl;
 import io.millrace.http.RequestGuard;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.security.admission.OverBudgetException;
+import io.millrace.security.oidc.OidcRefusalException;
+import io.millrace.security.oidc.OidcSettings;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -65,6 +67,7 @@ public final class ConsoleServer implements AutoCloseable {
     private final LagSampler lag;
     private final CompletableFuture<Optional<InetSocketAddress>> address = new CompletableFuture<>();
     private final HttpPort port;
+    private volatile Optional<OidcSettings> signOn = Optional.empty();
     /** Guarded by this object, as the field below. */
     private @Nullable ConsoleApi api;
 
@@ -93,8 +96,10 @@ public final class ConsoleServer implements AutoCloseable {
      * Starts to open the port. Returns at once.
      *
      * @param withPages false to serve only the schema registry and the HTTP API
+     * @param singleSignOn the identity provider at which people can log in
      */
-    public void start(boolean withPages) {
+    public void start(boolean withPages, Optional<OidcSettings> singleSignOn) {
+        signOn = singleSignOn;
         port.threads().execute(() -> listen(withPages));
     }
 
@@ -116,7 +121,7 @@ public final class ConsoleServer implements AutoCloseable {
         try {
             HttpRoutes.Handler pages = withPages
                     ? this::guarded
-                    : _ -> error(404, "The console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms")
+                    : _ -> error(404, "The console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms, or oidc.issuer")
                             .now();
             HttpRoutes services = new HttpRoutes()
                     .on(HttpRoutes.ANY_METHOD, "/v1(/.*)?", rest)
@@ -178,7 +183,7 @@ public final class ConsoleServer implements AutoCloseable {
     private static HttpAnswer failed(String name, Throwable failure) {
         String message = failure.getMessage();
         return switch (failure) {
-            case AuthenticationException _ -> error(401, message).with(Map.of("WWW-Authenticate", "Bearer"));
+            case AuthenticationException _, OidcRefusalException _ -> error(401, message).with(Map.of("WWW-Authenticate", "Bearer"));
             case AuthorizationException _ -> error(403, message + " Ask an administrator for an ACL.");
             case ConsoleException _, ApiException _ -> error(400, message);
             case ThrottledException e -> error(429, message).with(Map.of("Retry-After", Long.toString(e.seconds())));
@@ -201,7 +206,7 @@ public final class ConsoleServer implements AutoCloseable {
             throw new IOException("The broker is shutting down");
         }
         if (api == null) {
-            api = new ConsoleApi(sources, guard, logins, lag.history(), port.threads());
+            api = new ConsoleApi(sources, guard, logins, signOn, lag.history(), port.threads());
         }
         return api;
     }

@@ -56,7 +56,7 @@ final class ConsoleBroker implements AutoCloseable {
                 new HttpLogins(new HttpSecurity(null, passwords, 0), broker.metadata()::image),
                 ABSENT,
                 ABSENT);
-        console.start(true);
+        console.start(true, Optional.empty());
     }
 
     static ConsoleBroker withoutLogins(Path data, Map<String, String> settings) throws IOException {

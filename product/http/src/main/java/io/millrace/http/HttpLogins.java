@@ -35,6 +35,9 @@ public final class HttpLogins {
     /** Short, because the identity provider can withdraw a key. */
     private static final long CHECKED_TOKEN_MS_MAX = 5_000;
 
+    /** Leaves room for the other headers of a browser. */
+    private static final int PAGE_TOKEN_CHARS_MAX = HttpLimits.HEADER_BYTES - (4 << 10);
+
     private final HttpSecurity security;
     private final Supplier<ClusterImage> image;
     private final SecureRandom random = new SecureRandom();
@@ -93,6 +96,10 @@ public final class HttpLogins {
         return security.logins() != null;
     }
 
+    public boolean acceptPasswords() {
+        return areRequired() && check().acceptsPasswords();
+    }
+
     private synchronized String add(Session session) {
         sessions.values().removeIf(this::hasEnded);
         List<Session> own = sessions.values().stream()
@@ -113,7 +120,7 @@ public final class HttpLogins {
     }
 
     /** @throws AuthenticationException if the user has to log in */
-    public KafkaPrincipal principal(HttpCall call) throws IOException {
+    private KafkaPrincipal principal(HttpCall call) throws IOException {
         if (!areRequired()) {
             ListenerTls tls = security.tls();
             return tls == null ? KafkaPrincipal.ANONYMOUS : tls.principal(call.tlsSession());
@@ -126,6 +133,34 @@ public final class HttpLogins {
             throw new AuthenticationException("Please log in");
         }
         return session.user();
+    }
+
+    /** As {@link #principalOfProgram}, without Basic: a browser adds such a password by itself, also after a logout. */
+    public CompletableFuture<KafkaPrincipal> principalOfPage(HttpCall call, InetAddress client) {
+        return areRequired() && (token(call).isEmpty() || !check().acceptsTokens())
+                ? call.blocking(() -> principal(call))
+                : principalOfProgram(call, client);
+    }
+
+    /**
+     * Checks a token that the identity provider has just issued to the console. Its owner may know what is wrong with it.
+     *
+     * @throws AuthenticationException with the reason
+     */
+    public void checkIssuedToken(InetAddress client, String token) throws IOException {
+        if (token.length() > PAGE_TOKEN_CHARS_MAX) {
+            throw new AuthenticationException("The token has " + token.length() + " bytes, and the limit is "
+                    + PAGE_TOKEN_CHARS_MAX + ". Let the identity provider send fewer groups");
+        }
+        try {
+            check().checkToken(client, token);
+        } catch (IOException e) {
+            Throwable reason = e;
+            while (reason.getCause() != null) {
+                reason = reason.getCause();
+            }
+            throw unlessRefused(e, String.valueOf(reason.getMessage()));
+        }
     }
 
     /**

@@ -8,6 +8,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.rest.RestSettings;
 import io.millrace.security.ClusterSecrets;
+import io.millrace.security.oidc.OidcSettings;
 import io.millrace.server.settings.AuditSettings;
 import io.millrace.server.settings.ClusterSettings;
 import java.nio.file.Path;
@@ -109,11 +110,17 @@ public record BrokerConfig(
         return listeners.getFirst().isTls();
     }
 
-    /** False if users of the first listener log in only with tokens, which the console cannot ask for. */
+    /** False if users of the first listener log in only with tokens, and the console cannot get one. */
     boolean hasConsolePages() {
         ListenerConfig first = listeners.getFirst();
         return !first.isSasl()
+                || consoleSignOn().isPresent()
                 || SaslSetup.passwordMechanism(this, first.name()).isPresent();
+    }
+
+    /** Empty unless the console, which has the users of the first listener, offers single sign-on. */
+    Optional<OidcSettings> consoleSignOn() {
+        return OidcSettings.of(values()).filter(_ -> SaslSetup.acceptsTokens(properties, listeners.getFirst()));
     }
 
     /** The console and the schema registry use TLS if the first listener does. */

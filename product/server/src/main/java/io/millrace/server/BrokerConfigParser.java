@@ -15,6 +15,7 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.monitoring.metrics.export.OtlpSettings;
 import io.millrace.rest.RestSettings;
 import io.millrace.security.ClusterSecrets;
+import io.millrace.security.oidc.OidcSettings;
 import io.millrace.server.settings.ConsoleRegistrySettings;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -143,6 +144,7 @@ final class BrokerConfigParser {
         }
         var _ = OtlpSettings.of(values); // rejects invalid values before anything is opened
         ConsoleRegistrySettings.check(values);
+        OidcSettings.of(values).ifPresent(oidc -> SaslSetup.checkSingleSignOn(oidc, properties, listeners));
         boolean isExposable = insecure || hasTlsAndLogin(listeners.getFirst(), properties);
         return new BrokerConfig(
                 directories(values),

@@ -138,7 +138,7 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
     private ConsoleServer startConsole(ListenerConfig address, Shared shared, ConsoleSources sources)
             throws IOException {
         if (!config.hasConsolePages()) {
-            LOG.info("The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms");
+            LOG.info("The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms, or oidc.issuer");
         }
         var guard = new RequestGuard(address.host(), shared.tls() != null, config.consoleProxy());
         HttpPort port = shared.port("console", address.address(), 1);
@@ -151,7 +151,7 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
                 logins,
                 new RegistryService(registry.http(), guard),
                 shared.routes().service(guard, logins)));
-        console.start(config.hasConsolePages());
+        console.start(config.hasConsolePages(), config.consoleSignOn());
         return console;
     }
 }

@@ -2,7 +2,10 @@ package io.millrace.server;
 
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.ListenerKeys;
+import io.millrace.metadata.config.StaticConfig;
+import io.millrace.metadata.config.UrlSecrets;
 import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.metadata.config.keys.BrokerSaslKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
@@ -10,6 +13,7 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.network.SaslListener;
 import io.millrace.security.ClientFile;
 import io.millrace.security.ClusterKey;
+import io.millrace.security.oidc.OidcSettings;
 import io.millrace.security.sasl.BearerTokens;
 import io.millrace.security.sasl.SaslExchange;
 import io.millrace.security.sasl.SaslServers;
@@ -55,7 +59,9 @@ final class SaslSetup {
             return null;
         }
         ConfigValues values = ListenerKeys.values(config.properties(), listener, SaslExchange.OAUTHBEARER);
-        require(values, BrokerBearerTokenKeys.KEYS_URL, "");
+        if (OidcSettings.of(values).isEmpty()) {
+            require(values, BrokerBearerTokenKeys.KEYS_URL, ", or " + BrokerBearerTokenKeys.OIDC_ISSUER);
+        }
         if (!values.bool(BrokerBearerTokenKeys.ANY_AUDIENCE)) {
             require(values, BrokerBearerTokenKeys.AUDIENCE, ", or " + BrokerBearerTokenKeys.ANY_AUDIENCE + "=true");
         }
@@ -79,7 +85,48 @@ final class SaslSetup {
         for (ConfigKey key : BrokerBearerTokenKeys.bearerTokens()) {
             values.find(key.name()).ifPresent(value -> settings.put(key.name(), value));
         }
+        OidcSettings.of(values).ifPresent(oidc -> settings.put(BrokerBearerTokenKeys.OIDC_ISSUER, oidc.issuer()));
         return settings;
+    }
+
+    /** @throws InvalidSettingsException if single sign-on cannot work, or would let a person choose the name of another user */
+    static void checkSingleSignOn(OidcSettings oidc, StaticConfig properties, List<ListenerConfig> listeners) {
+        String issuerKey = BrokerBearerTokenKeys.OIDC_ISSUER;
+        if (!oidc.hasValidIssuer()) {
+            throw InvalidSettingsException.invalid(issuerKey, UrlSecrets.hide(oidc.issuer()), OidcSettings.ISSUER_RULE);
+        }
+        if (!oidc.clientId().matches("[^,\\s]+")) {
+            throw InvalidSettingsException.invalid(
+                    BrokerBearerTokenKeys.OIDC_CLIENT_ID, oidc.clientId(), "it must be one id, without spaces");
+        }
+        List<ConfigValues> withTokens = listeners.stream()
+                .filter(listener -> acceptsTokens(properties, listener))
+                .map(listener -> ListenerKeys.values(properties, listener.name(), SaslExchange.OAUTHBEARER))
+                .toList();
+        if (withTokens.isEmpty()) {
+            throw new InvalidSettingsException(
+                    issuerKey + " needs a listener that accepts tokens. Use SASL_SSL://HOST:PORT, and add OAUTHBEARER to "
+                            + BrokerSaslKeys.MECHANISMS + " if you have set that key",
+                    issuerKey);
+        }
+        for (ConfigValues values : withTokens) {
+            String claim = values.string(BrokerBearerTokenKeys.USER_CLAIM);
+            if (!claim.equals("sub")
+                    && values.find(BrokerBearerTokenKeys.USER_PREFIX).isEmpty()) {
+                throw new InvalidSettingsException(
+                        BrokerBearerTokenKeys.USER_CLAIM + '=' + claim + " lets a person who can change that claim"
+                                + " become another user, such as admin. Set " + BrokerBearerTokenKeys.USER_PREFIX
+                                + "=sso: to keep the names apart, or to an empty value if nobody can change it",
+                        BrokerBearerTokenKeys.USER_CLAIM);
+            }
+        }
+    }
+
+    static boolean acceptsTokens(StaticConfig properties, ListenerConfig listener) {
+        return listener.isSasl()
+                && ListenerKeys.values(properties, listener.name())
+                        .list(BrokerSaslKeys.MECHANISMS)
+                        .contains(SaslExchange.OAUTHBEARER);
     }
 
     private static void require(ConfigValues values, String key, String alternative) {

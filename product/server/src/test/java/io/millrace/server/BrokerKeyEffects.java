@@ -23,6 +23,7 @@ import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkConfig.ConnectionLimits;
 import io.millrace.replication.follower.ReplicationConfig;
+import io.millrace.security.oidc.OidcSettings;
 import io.millrace.server.clock.ClockWatch;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.ConnectionQuotaUpdates;
@@ -309,6 +310,7 @@ final class BrokerKeyEffects {
                 values -> AclSettings.of(values).allowIfNoAclFound(),
                 true);
         bearerTokens();
+        singleSignOn();
         addValue(
                 "delegation.token.secret.key",
                 "x",
@@ -324,6 +326,16 @@ final class BrokerKeyEffects {
                 "5",
                 values -> values.longValue("delegation.token.expiry.time.ms"),
                 5L);
+    }
+
+    private void singleSignOn() {
+        String issuer = "https://login.example.com";
+        Function<BrokerConfig, OidcSettings> client = config -> OidcSettings.of(
+                        EffectiveConfig.staticValues(config.properties().with("oidc.issuer", issuer)))
+                .orElseThrow();
+        add("oidc.client.id", "x", client.andThen(OidcSettings::clientId), "x");
+        add("oidc.client.secret", "x", client.andThen(OidcSettings::secret), "x");
+        add("oidc.scopes", "x", client.andThen(OidcSettings::scopes), List.of("x"));
     }
 
     /** Kafka's validator of tokens receives all of its keys as they are. */

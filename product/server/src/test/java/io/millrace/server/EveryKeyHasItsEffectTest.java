@@ -40,6 +40,7 @@ class EveryKeyHasItsEffectTest {
             "leader.replication.throttled.replicas", // ReplicationThrottleTest
             "follower.replication.throttled.replicas", // ReplicationThrottleTest
             "errors.deadletterqueue.group.enable", // ShareGroupIT
+            "oidc.issuer", // SingleSignOnTest
             "console.public.url", // ConsoleIT
             "console.schema.registry.basic.auth.user.info", // ConsoleSchemasTest
             "console.schema.registry.bearer.auth.token", // HttpRegistryTransportTest

@@ -122,7 +122,7 @@ final class RouteCases {
         withoutBody(Port.CONSOLE, "POST .*", "POST /", JSON);
         withoutBody(Port.CONSOLE, "* /api/.*", "GET /api/session?" + "a=b&".repeat(7_000), "");
         for (String page : words("""
-                session overview cluster broker-config moves topics topic-names topic topic-config writers clients changes subjects
+                login-options session overview cluster broker-config moves topics topic-names topic topic-config writers clients changes subjects
                 topic-subjects subject schema groups group group-config users acls quotas throttled""")) {
             withoutBody(
                     Port.CONSOLE,
@@ -135,7 +135,9 @@ final class RouteCases {
                 delete-group configure-broker rebalance drain uncordon set-user delete-user add-acl remove-acl set-quota cancel-moves""")) {
             console(change, 256 * KB, UNKNOWN_FIELD);
         }
-        console("login", 16 * KB, UNKNOWN_FIELD);
+        for (String step : words("login sso-begin sso-end sso-renew sso-revoke")) {
+            console(step, 16 * KB, UNKNOWN_FIELD);
+        }
         console("produce", 4 * MB, in("{'topic':'team-in','value':%s}"));
         console("produce", 4 * MB, in("{'topic':'team-in','valueSubject':'team-in-value','value':%s}"));
         console("records", 4 * MB, in("{'topic':'team-wide','at':%s}"));

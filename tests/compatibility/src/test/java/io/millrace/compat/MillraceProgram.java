@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Millrace, started with {@code ./millrace start} from the source tree. */
 final class MillraceProgram implements BrokerProgram {
     /** The program refuses secrets as options, which other users of the machine could see. */
-    private static final Pattern SECRET = Pattern.compile("secret\\.key$|password$|jaas\\.config$");
+    private static final Pattern SECRET = Pattern.compile("secret(\\.key)?$|password$|jaas\\.config$");
 
     private static final Set<String> NO_SETTINGS =
             Set.of(BrokerProgram.LOG_DIRS, BrokerProgram.FEATURE_LEVEL, BrokerProgram.LAUNCHER);

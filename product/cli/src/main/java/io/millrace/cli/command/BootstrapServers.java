@@ -37,7 +37,7 @@ public record BootstrapServers(String addresses) {
     }
 
     /** @throws CliException if no address accepts a connection */
-    void requireReachable() {
+    public void requireReachable() {
         connectionError().ifPresent(error -> {
             throw new CliException(
                     ExitCode.UNREACHABLE,

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.security.auth.SecurityProtocol;
 import org.jspecify.annotations.Nullable;
@@ -78,6 +79,17 @@ public final class ClientOptions {
 
     private Optional<String> requiredClientId = Optional.empty();
 
+    /** Set with the settings, if they come from a context that {@code millrace login} has made, and nothing replaces its login. */
+    private @Nullable SavedLogin login;
+
+    /** The options of a command that names only a context. */
+    public static ClientOptions ofContext(String name, int timeoutSeconds) {
+        var options = new ClientOptions();
+        options.context = name;
+        options.timeoutSeconds = timeoutSeconds;
+        return options;
+    }
+
     public BootstrapServers bootstrapServers() {
         return new BootstrapServers(bootstrap());
     }
@@ -103,13 +115,20 @@ public final class ClientOptions {
             address = address.or(() -> Contexts.variable("MILLRACE_BOOTSTRAP"));
             file = file.or(() -> Contexts.variable("MILLRACE_CLIENT_CONFIG").map(Path::of));
             if (address.isEmpty() && file.isEmpty()) {
-                name = Contexts.variable("MILLRACE_CONTEXT").or(Contexts.ofUser()::current);
+                name = Contexts.ofUser().selected();
             }
         }
         Map<String, String> all = new HashMap<>();
         name.ifPresent(each -> all.putAll(Contexts.ofUser().read(each)));
         file.ifPresent(each -> all.putAll(PropertiesFile.read("--client-config", each)));
         address.ifPresent(each -> all.put(BOOTSTRAP, each));
+        if (name.isPresent()
+                && all.containsKey(SavedLogin.ISSUER)
+                && !all.containsKey(SaslConfigs.SASL_JAAS_CONFIG)
+                && !properties.containsKey(SaslConfigs.SASL_JAAS_CONFIG)) {
+            login = new SavedLogin(Contexts.ofUser(), name.get());
+            all.putAll(SavedLoginCallbacks.settings(login));
+        }
         return all;
     }
 
@@ -146,6 +165,9 @@ public final class ClientOptions {
         int timeoutMs = timeoutMs();
         System.setProperty(ConsoleLogging.LEVEL_PROPERTY, verbose ? "WARN" : "OFF");
         bootstrapServers().requireReachable();
+        if (login != null) {
+            var _ = login.token(); // fails at once, and renews before the time limit of a request begins
+        }
         Map<String, Object> config = new HashMap<>();
         config.put(BOOTSTRAP, bootstrap());
         config.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientId);

@@ -15,6 +15,7 @@ import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to error messages and exit codes. */
 public final class CommandErrors {
@@ -38,13 +39,14 @@ public final class CommandErrors {
             case TopicExistsException e ->
                 failure(ExitCode.FAILED, e, message + ". --if-not-exists skips topics that exist.");
             case SslAuthenticationException e -> failure(ExitCode.FAILED, e, explainHandshake(rootCause(e)));
+            case AuthenticationException e when rootOfLogin(e) instanceof CliException explained -> explained;
             case AuthenticationException e ->
                 failure(
                         ExitCode.FAILED,
                         e,
                         "Authentication failed: " + message.replaceFirst("^Authentication failed: ", "")
                                 + ". Put the login into a properties file for Kafka's Java clients, and name the file"
-                                + " with --client-config.");
+                                + " with --client-config. For single sign-on, use 'millrace login'.");
             case AuthorizationException e -> failure(ExitCode.FAILED, e, "Not authorized: " + message + '.');
             case UnsupportedVersionException e ->
                 failure(ExitCode.FAILED, e, "The broker does not support this request: " + message + '.');
@@ -76,6 +78,11 @@ public final class CommandErrors {
                         "Unexpected " + cause.getClass().getSimpleName() + ": " + message
                                 + ". This is a bug in Millrace. --verbose shows the stack trace.");
         };
+    }
+
+    /** Kafka's client wraps the failure of a {@link SavedLogin} several times. */
+    private static @Nullable Throwable rootOfLogin(@Nullable Throwable failure) {
+        return failure == null || failure instanceof CliException ? failure : rootOfLogin(failure.getCause());
     }
 
     private static String explainHandshake(Throwable cause) {

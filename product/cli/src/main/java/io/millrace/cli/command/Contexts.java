@@ -6,6 +6,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * The saved connections of this user. Each is a properties file for Kafka's Java clients, {@code NAME.properties}, that
- * only its owner can read. The file {@code current} names the one in use.
+ * only its owner can read. The file {@code current} names the one in use, and {@code NAME.tokens} has the tokens of a {@link SavedLogin}.
  */
 public record Contexts(Path directory) {
     /** Replaces the directory, for tests and embedding programs. */
@@ -29,7 +30,12 @@ public record Contexts(Path directory) {
         return new Contexts(Path.of(System.getProperty(DIRECTORY_PROPERTY, config + "/millrace/contexts")));
     }
 
-    static Optional<String> variable(String name) {
+    /** The context that commands use without an option. */
+    public Optional<String> selected() {
+        return variable("MILLRACE_CONTEXT").or(this::current);
+    }
+
+    public static Optional<String> variable(String name) {
         return Optional.ofNullable(System.getenv(name)).filter(value -> !value.isEmpty());
     }
 
@@ -65,6 +71,26 @@ public record Contexts(Path directory) {
     }
 
     public void save(String name, Map<String, String> settings) {
+        save(file(name), settings);
+    }
+
+    void saveTokens(String name, Map<String, String> tokens) {
+        save(tokenFile(name), tokens);
+    }
+
+    void deleteTokens(String name) {
+        remove(tokenFile(name));
+    }
+
+    Path tokenFile(String name) {
+        return file(name).resolveSibling(name + ".tokens");
+    }
+
+    Path lockFile(String name) {
+        return file(name).resolveSibling(name + ".lock");
+    }
+
+    private void save(Path file, Map<String, String> settings) {
         var properties = new Properties();
         properties.putAll(settings);
         var text = new StringWriter();
@@ -73,7 +99,7 @@ public record Contexts(Path directory) {
         } catch (IOException e) {
             throw failure(e);
         }
-        replace(file(name), text.toString());
+        replace(file, text.toString());
     }
 
     public void use(String name) {
@@ -87,6 +113,8 @@ public record Contexts(Path directory) {
 
     public void delete(String name) {
         remove(existingFile(name));
+        deleteTokens(name);
+        remove(lockFile(name));
         if (current().filter(name::equals).isPresent()) {
             useNone();
         }
@@ -116,7 +144,8 @@ public record Contexts(Path directory) {
     private void replace(Path file, String text) {
         try {
             Path temporary = Files.createTempFile(Files.createDirectories(directory), "new", ".tmp"); // has mode 600
-            Files.move(Files.writeString(temporary, text), file, StandardCopyOption.ATOMIC_MOVE);
+            Files.writeString(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.SYNC);
+            Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             throw failure(e);
         }
@@ -130,7 +159,7 @@ public record Contexts(Path directory) {
         }
     }
 
-    private CliException failure(IOException cause) {
+    CliException failure(IOException cause) {
         return CliException.failed(
                 "Cannot use the contexts in " + directory + ": " + cause
                         + ". Check its permissions, or set XDG_CONFIG_HOME.",

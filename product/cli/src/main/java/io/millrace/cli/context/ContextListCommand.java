@@ -26,7 +26,7 @@ final class ContextListCommand extends ResultCommand {
         var table = new Table("CONTEXT", "CURRENT", "BOOTSTRAP", "PROTOCOL", "REGISTRY");
         for (String name : names) {
             Map<String, String> settings = contexts.read(name);
-            String address = settings.get(ContextSetCommand.BOOTSTRAP);
+            String address = settings.get(ContextOptions.BOOTSTRAP);
             String protocol = settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "PLAINTEXT");
             String registry = registry(settings.getOrDefault(HttpRegistryTransport.URL, ""));
             table.row(name, name.equals(current) ? "*" : "", address, protocol, registry);

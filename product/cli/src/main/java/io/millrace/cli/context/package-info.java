@@ -1,4 +1,4 @@
-/** {@code millrace context}: saved connections to clusters. */
+/** {@code millrace context}, {@code login} and {@code logout}: saved connections to clusters. */
 @NullMarked
 package io.millrace.cli.context;
 

@@ -1,8 +1,6 @@
 // Sends requests to the broker. Raises the window events "changed" after a change, and "unauthenticated" if a login is needed.
+import { hasEnded, keepFresh, ROOT, token } from './tokens.js';
 
-// Behind a reverse proxy the console has a path, and consoles of other clusters can have the same origin.
-const ROOT = new URL('.', import.meta.url);
-export const TOKEN = `millrace.session:${ROOT.pathname}`;
 /** A request that a quota has refused is repeated, unless that takes longer than this. */
 const QUOTA_WAIT_SECONDS_MAX = 15;
 
@@ -23,21 +21,28 @@ export const post = async (name, body) => {
  */
 export const searchRecords = query => send('records', { method: 'POST', body: JSON.stringify(query) });
 
+/** @param {string} path @param {RequestInit} options */
+async function send(path, options) {
+  await keepFresh(refreshToken => exchange('sso-renew', { method: 'POST', body: JSON.stringify({ refreshToken }) }));
+  return exchange(path, options);
+}
+
 /** @param {string} path @param {RequestInit} options @returns {Promise<any>} */
-async function send(path, options, waitedSeconds = 0) {
-  const token = localStorage.getItem(TOKEN);
-  const headers = { 'Content-Type': 'application/json', ...token && { Authorization: `Bearer ${token}` } };
+async function exchange(path, options, waitedSeconds = 0) {
+  const sent = token();
+  // The audit log would record a token that has ended as a failed login.
+  const headers = { 'Content-Type': 'application/json', ...sent && !hasEnded() && { Authorization: `Bearer ${sent}` } };
   const response = await fetch(new URL(`api/${path}`, ROOT), { ...options, headers }).catch(cause => {
     throw new Error('The broker does not answer. Is it running?', { cause });
   });
   const json = await response.json().catch(cause => {
     throw new Error(`The answer (HTTP ${response.status}) is not from the broker. Check the proxy, and that the broker runs.`, { cause });
   });
-  if (response.status === 401 && token === localStorage.getItem(TOKEN)) dispatchEvent(new Event('unauthenticated'));
+  if (response.status === 401 && sent === token()) dispatchEvent(new Event('unauthenticated'));
   const seconds = response.status === 429 && Number(response.headers.get('Retry-After'));
   if (seconds && waitedSeconds + seconds <= QUOTA_WAIT_SECONDS_MAX) {
     await new Promise(resolve => setTimeout(resolve, seconds * 1000));
-    return send(path, options, waitedSeconds + seconds);
+    return exchange(path, options, waitedSeconds + seconds);
   }
   if (!response.ok) throw new Error(json.error);
   return json;

@@ -1,17 +1,18 @@
 // Shows the page that the address names (#/PAGE/NAME?QUERY), or the login.
 import { access } from './access.js';
 import { clients, changes } from './activity.js';
-import { post, TOKEN } from './api.js';
 import { broker, cluster } from './cluster.js';
-import { h, show, button, card, heading } from './dom.js';
+import { h, show, button } from './dom.js';
 import { reason } from './format.js';
-import { field, form, input, select } from './forms.js';
+import { field, select } from './forms.js';
 import { groups, group } from './groups.js';
+import { endSignOn, loginPage, logOut } from './login.js';
 import { messages } from './messages.js';
 import { overview } from './overview.js';
 import { schema, schemas, subject } from './schemas.js';
 import { loadSession, mayOnCluster, mayOnSomeTopic, session } from './session.js';
 import { setZone, zone, ZONES } from './time.js';
+import { forgetLogin, token } from './tokens.js';
 import { topic } from './topic.js';
 import { topics } from './topics.js';
 
@@ -41,7 +42,7 @@ function render(build, name = '', query = '') {
   main.focus();
   scrollTo(0, 0);
   document.body.dataset.address = location.hash;
-  document.body.classList.toggle('login', build === login);
+  document.body.classList.remove('login');
   document.title = `${place.querySelector('h1')?.textContent} · Millrace`;
 }
 
@@ -56,23 +57,20 @@ function open() {
   render(pages.get(page) ?? overview, new URLSearchParams(`name=${name}`).get('name') ?? '', query);
 }
 
-function login() {
-  return card('', [heading('Log in to Millrace'), form([
-    input('User', 'user', { required: true, autocomplete: 'username' }),
-    input('Password', 'password', { required: true, type: 'password', autocomplete: 'current-password' }),
-    h('p', { class: 'note' }, 'Use the same user and password as in a Kafka client.'),
-  ], 'Log in', async values => {
-    localStorage.setItem(TOKEN, (await post('login', values)).token);
-    await start();
-  })]);
+/** @param {string} notice */
+function showLogin(notice) {
+  render(() => loginPage(notice, start));
+  document.body.classList.add('login');
 }
 
+/** The address stays, so the person returns to the same page. */
 function requireLogin() {
-  localStorage.removeItem(TOKEN);
-  if (document.body.classList.contains('login')) return;
-  render(login);
-  main.querySelector('input')?.focus();
+  const notice = token() ? 'Your session has ended. Log in again to continue.' : '';
+  forgetLogin();
+  if (!document.body.classList.contains('login')) showLogin(notice);
 }
+
+const leave = () => logOut().then(() => showLogin(''), error => showLogin(`This browser is logged out, but the login is not revoked. ${reason(error)}`));
 
 async function updateMenu() {
   await loadSession();
@@ -85,7 +83,7 @@ async function start() {
   await updateMenu();
   const { user, name } = session;
   show(account, user !== 'ANONYMOUS' && [h('span', { title: user }, name || user),
-    localStorage.getItem(TOKEN) && button('Log out', () => post('logout', {}).finally(requireLogin), 'small')]);
+    token() && button('Log out', leave, 'small')]);
   open();
 }
 
@@ -95,6 +93,8 @@ document.querySelector('nav')?.append(field('Time zone', zones, 'zone'), account
 // ACLs can have changed. If the request fails, those of the page fail too, and show the reason.
 addEventListener('hashchange', () => { open(); updateMenu().catch(error => console.debug(reason(error))); });
 addEventListener('unauthenticated', requireLogin);
-start().catch(error => {
-  if (!document.body.classList.contains('login')) show(main, h('p', { class: 'problem error' }, reason(error)));
+endSignOn().then(start, error => showLogin(reason(error))).catch(error => {
+  if (document.body.classList.contains('login')) return;
+  // Without the identity provider, a login with a password still works.
+  show(main, h('p', { class: 'problem error' }, reason(error)), token() && button('Log out', leave));
 });

@@ -1,17 +1,21 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.config.InvalidSettingsException.Problem;
+import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
+import io.millrace.metadata.config.keys.BrokerSaslKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.KafkaBrokerKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -55,6 +59,8 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
             problems.addAll(BrokerConfigConflicts.find(parsed));
             deriveTieredStorage(parsed, values, withoutEffect)
                     .ifPresent(problem -> problems.add(Problem.of(problem, BrokerRemoteKeys.SYSTEM_ENABLE)));
+            deriveTokenLogins(parsed, values)
+                    .ifPresent(problem -> problems.add(Problem.of(problem, BrokerBearerTokenKeys.ISSUER)));
         }
         if (!problems.isEmpty()) {
             throw new InvalidSettingsException(problems);
@@ -75,6 +81,23 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
         return values.put(key, "true") != null && !parsed.bool(key)
                 ? Optional.of(key + "=false contradicts " + BrokerRemoteKeys.URL + ". Remove one of them")
                 : Optional.empty();
+    }
+
+    /** Makes Kafka's keys for OAUTHBEARER follow {@code oidc.issuer}. Returns the problem if they contradict that key. */
+    private static Optional<String> deriveTokenLogins(ConfigValues parsed, Map<String, String> values) {
+        String issuer = values.getOrDefault(BrokerBearerTokenKeys.OIDC_ISSUER, "");
+        if (issuer.isEmpty()) {
+            return Optional.empty();
+        }
+        values.putIfAbsent(
+                BrokerSaslKeys.MECHANISMS, String.join(",", parsed.list(BrokerSaslKeys.MECHANISMS)) + ",OAUTHBEARER");
+        Set<String> audiences = new LinkedHashSet<>(parsed.list(BrokerBearerTokenKeys.AUDIENCE));
+        audiences.add(parsed.string(BrokerBearerTokenKeys.OIDC_CLIENT_ID));
+        values.put(BrokerBearerTokenKeys.AUDIENCE, String.join(",", audiences));
+        return Optional.ofNullable(values.put(BrokerBearerTokenKeys.ISSUER, issuer))
+                .filter(other -> !other.equals(issuer))
+                .map(other -> BrokerBearerTokenKeys.ISSUER + '=' + other + " contradicts "
+                        + BrokerBearerTokenKeys.OIDC_ISSUER + '=' + issuer + ". Remove one of them");
     }
 
     /**

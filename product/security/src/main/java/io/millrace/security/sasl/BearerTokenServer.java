@@ -79,7 +79,7 @@ final class BearerTokenServer implements SaslMechanismServer {
 
     @Override
     public boolean endsWithCredential() {
-        return tokens.readsGroups();
+        return tokens.limitsSessions();
     }
 
     /** The identity provider decides who exists. */

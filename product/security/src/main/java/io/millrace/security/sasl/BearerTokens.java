@@ -3,6 +3,7 @@ package io.millrace.security.sasl;
 import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.protocol.TokenPrincipal;
+import io.millrace.security.oidc.OidcClient;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -36,7 +37,9 @@ public final class BearerTokens implements AutoCloseable {
     private final SigningKeys keys;
     private final JwtConsumer consumer;
     private final String userClaim;
+    private final String userPrefix;
     private final TokenClaims userClaims;
+    private final boolean isSingleSignOn;
 
     /** @param expiryMs in ms since 1970 */
     record Identity(TokenPrincipal principal, long expiryMs) {
@@ -48,7 +51,7 @@ public final class BearerTokens implements AutoCloseable {
     /**
      * Reads the keys. Returns after some seconds if the identity provider does not answer.
      *
-     * @param settings values of the keys {@code sasl.oauthbearer.*}. Without an audience or an issuer, any is accepted
+     * @param settings values of the keys {@code sasl.oauthbearer.*} and {@code oidc.issuer}. Without an audience or an issuer, any is accepted
      */
     public BearerTokens(Map<String, ?> settings) {
         this(new ConfigValues(settings::get), PAUSE_MS);
@@ -71,21 +74,27 @@ public final class BearerTokens implements AutoCloseable {
         values.find(BrokerBearerTokenKeys.ISSUER).ifPresent(issuer -> builder.setExpectedIssuer(issuer.toString()));
         this.consumer = builder.build();
         this.userClaim = values.string(BrokerBearerTokenKeys.USER_CLAIM);
-        this.userClaims = new TokenClaims(values.find(BrokerBearerTokenKeys.GROUPS_CLAIM)
-                .map(Object::toString)
-                .orElse(""));
+        this.userPrefix = text(values, BrokerBearerTokenKeys.USER_PREFIX);
+        this.userClaims = new TokenClaims(text(values, BrokerBearerTokenKeys.GROUPS_CLAIM));
+        this.isSingleSignOn = !text(values, BrokerBearerTokenKeys.OIDC_ISSUER).isEmpty();
         this.keys = keys(values, pauseMs);
     }
 
+    private static String text(ConfigValues values, String key) {
+        return values.find(key).map(Object::toString).orElse("");
+    }
+
     private static SigningKeys keys(ConfigValues values, long pauseMs) {
-        String url = values.string(BrokerBearerTokenKeys.KEYS_URL);
+        String url = text(values, BrokerBearerTokenKeys.KEYS_URL);
+        String issuer = text(values, BrokerBearerTokenKeys.ISSUER);
         Matcher file = FILE_URL.matcher(url);
         if (file.matches()) {
             return new SigningKeyFile(
                     Path.of(URLDecoder.decode(file.group(1).replace("+", "%2B"), StandardCharsets.UTF_8)));
         }
         return ProviderKeys.open(
-                url,
+                url.isEmpty() ? issuer : url,
+                () -> url.isEmpty() ? OidcClient.keysUrl(issuer) : url,
                 new ProviderKeys.Timing(
                         values.longValue(BrokerBearerTokenKeys.REFRESH_MS),
                         values.longValue(BrokerBearerTokenKeys.BACKOFF_MS),
@@ -109,8 +118,14 @@ public final class BearerTokens implements AutoCloseable {
                 throw new InvalidTokenException("The token has no user name in its claim " + userClaim + ". Set "
                         + BrokerBearerTokenKeys.USER_CLAIM + " to a claim that has one");
             }
+            if (isSingleSignOn
+                    && userClaim.equals("email")
+                    && String.valueOf(claims.getClaimValue("email_verified")).equals("false")) {
+                throw new InvalidTokenException(
+                        "The email address in the token is not verified. Confirm it at the identity provider");
+            }
             return new Identity(
-                    userClaims.principal(user.trim(), claims.getClaimsMap()),
+                    userClaims.principal(userPrefix + user.trim(), claims.getClaimsMap()),
                     claims.getExpirationTime().getValueInMillis());
         } catch (InvalidJwtException e) {
             throw TokenRefusals.of(e);
@@ -119,8 +134,9 @@ public final class BearerTokens implements AutoCloseable {
         }
     }
 
-    boolean readsGroups() {
-        return !userClaims.groupsPath().isEmpty();
+    /** Whether a session has to end with its token, because the identity provider can take away a person's groups or account. */
+    boolean limitsSessions() {
+        return isSingleSignOn || !userClaims.groupsPath().isEmpty();
     }
 
     /** See {@link SigningKeys#readAgain}. */

@@ -32,7 +32,13 @@ final class ProviderKeys implements SigningKeys {
      */
     record Timing(long refreshMs, long backoffMs, long backoffMsMax, long pauseMs) {}
 
-    private final String url;
+    /** Finds the URL of the keys. It may ask the provider. */
+    interface Location {
+        String url() throws IOException;
+    }
+
+    private final String source;
+    private final Location location;
     private final Timing timing;
     private final Thread reader;
     private volatile List<JsonWebKey> keys = List.of();
@@ -43,17 +49,22 @@ final class ProviderKeys implements SigningKeys {
     /** Owned by the reading thread. */
     private String lastProblem = "";
 
-    /** Starts to read the keys, and waits some seconds for them. */
-    static ProviderKeys open(String url, Timing timing) {
-        ProviderKeys provider = new ProviderKeys(url, timing);
+    /**
+     * Starts to read the keys, and waits some seconds for them.
+     *
+     * @param source the configured URL, for the log
+     */
+    static ProviderKeys open(String source, Location location, Timing timing) {
+        ProviderKeys provider = new ProviderKeys(source, location, timing);
         CompletableFuture<Boolean> first = provider.readAgain();
         provider.reader.start();
         var _ = first.join();
         return provider;
     }
 
-    private ProviderKeys(String url, Timing timing) {
-        this.url = url;
+    private ProviderKeys(String source, Location location, Timing timing) {
+        this.source = source;
+        this.location = location;
         this.timing = timing;
         this.reader = Thread.ofPlatform().daemon().name("jwks").unstarted(this::readUntilClosed);
     }
@@ -113,7 +124,7 @@ final class ProviderKeys implements SigningKeys {
                     .filter(PublicJsonWebKey.class::isInstance)
                     .toList();
             if (!lastProblem.isEmpty()) {
-                LOG.info("Read the keys of the identity provider from {}", UrlSecrets.hide(url));
+                LOG.info("Read the keys of the identity provider from {}", UrlSecrets.hide(source));
             }
             lastProblem = "";
             return true;
@@ -122,8 +133,8 @@ final class ProviderKeys implements SigningKeys {
             if (!problem.equals(lastProblem)) {
                 LOG.warn(
                         "Cannot read the keys of the identity provider from {}: {}. {} Check the provider and"
-                                + " sasl.oauthbearer.jwks.endpoint.url",
-                        UrlSecrets.hide(url),
+                                + " sasl.oauthbearer.jwks.endpoint.url or oidc.issuer",
+                        UrlSecrets.hide(source),
                         problem,
                         keys.isEmpty() ? "OAUTHBEARER clients cannot log in." : "The known keys stay in use.");
             }
@@ -137,7 +148,7 @@ final class ProviderKeys implements SigningKeys {
         get.setRetries(0);
         get.setConnectTimeout(HTTP_TIMEOUT_MS);
         get.setReadTimeout(HTTP_TIMEOUT_MS);
-        return get.get(url).getBody();
+        return get.get(location.url()).getBody();
     }
 
     @Override

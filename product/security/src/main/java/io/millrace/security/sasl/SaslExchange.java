@@ -93,7 +93,7 @@ public final class SaslExchange {
         return server.principal(user());
     }
 
-    /** Whether the session must end at {@link #expiryMs}, because the credential says in which groups the user is. */
+    /** Whether the session must end at {@link #expiryMs}, because an identity provider decides what the user may do. */
     public boolean endsWithCredential() {
         return server.endsWithCredential();
     }

@@ -134,7 +134,7 @@ final class Browser implements AutoCloseable {
     }
 
     /**
-     * Loads a new document, and waits for its load event. The console never replaces its document, so later scripts always have a
+     * Loads a new document, and waits for its load event. The console replaces its document only for single sign-on, so later scripts have a
      * body and a context. The blank page in between keeps a change of only the fragment from reusing the old document.
      */
     void open(String address) {
@@ -196,6 +196,31 @@ final class Browser implements AutoCloseable {
             found.dispatchEvent(new Event('change', { bubbles: true }));""".formatted(quoted(value)));
     }
 
+    /** Fills in the named fields of another site's form, and presses its button, as soon as the browser has arrived there. */
+    void submitForeignForm(String buttonSelector, Map<String, String> fields) {
+        awaitAcrossPages("""
+            const button = document.querySelector(%s);
+            if (!button || window.isSubmitted) return false;
+            for (const [name, value] of Object.entries(%s)) button.form.elements[name].value = value;
+            window.isSubmitted = true;
+            setTimeout(() => button.click());
+            return true;""".formatted(quoted(buttonSelector), JSON.valueToTree(fields)));
+    }
+
+    /** As {@link #awaitText}, while the browser follows redirects. */
+    void awaitArrival(String text) {
+        awaitAcrossPages("return document.body.innerText.includes(%s);".formatted(quoted(text)));
+    }
+
+    /** A script fails if its document is replaced meanwhile. */
+    private void awaitAcrossPages(String body) {
+        String script = "document.readyState === 'complete' && (() => { %s })()".formatted(body);
+        await().atMost(PATIENCE)
+                .pollInSameThread()
+                .ignoreException(IllegalStateException.class)
+                .untilAsserted(() -> assertHolds(script, body));
+    }
+
     /** Finds an element and uses it in one script, so that the page cannot replace it in between. */
     private void act(String candidates, String action) {
         awaitScript("""
@@ -213,12 +238,13 @@ final class Browser implements AutoCloseable {
               const place = document.querySelector('dialog[open]') ?? document.body;
               %s
             })()""".formatted(body);
-        await().atMost(PATIENCE)
-                .pollInSameThread()
-                .untilAsserted(() -> assertThat(evaluate(script).asBoolean())
-                        .withFailMessage(
-                                () -> body + "\nThe page shows: " + evaluate("document.body.innerText") + errors)
-                        .isTrue());
+        await().atMost(PATIENCE).pollInSameThread().untilAsserted(() -> assertHolds(script, body));
+    }
+
+    private void assertHolds(String script, String description) {
+        assertThat(evaluate(script).asBoolean())
+                .withFailMessage(() -> description + "\nThe page shows: " + evaluate("document.body.innerText") + errors)
+                .isTrue();
     }
 
     private static String quoted(String text) {

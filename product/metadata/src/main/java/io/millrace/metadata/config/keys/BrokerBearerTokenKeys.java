@@ -5,11 +5,12 @@ import static org.apache.kafka.common.config.ConfigDef.Type.BOOLEAN;
 import static org.apache.kafka.common.config.ConfigDef.Type.INT;
 import static org.apache.kafka.common.config.ConfigDef.Type.LIST;
 import static org.apache.kafka.common.config.ConfigDef.Type.LONG;
+import static org.apache.kafka.common.config.ConfigDef.Type.PASSWORD;
 import static org.apache.kafka.common.config.ConfigDef.Type.STRING;
 
 import java.util.List;
 
-/** Broker keys for clients that log in with tokens of an identity provider (OAUTHBEARER). */
+/** Broker keys for clients that log in with tokens of an identity provider (OAUTHBEARER), and for single sign-on. */
 public final class BrokerBearerTokenKeys {
     public static final String KEYS_URL = "sasl.oauthbearer.jwks.endpoint.url";
     public static final String AUDIENCE = "sasl.oauthbearer.expected.audience";
@@ -22,14 +23,37 @@ public final class BrokerBearerTokenKeys {
     public static final String CLOCK_SKEW_SECONDS = "sasl.oauthbearer.clock.skew.seconds";
     public static final String USER_CLAIM = "sasl.oauthbearer.sub.claim.name";
     public static final String GROUPS_CLAIM = "sasl.oauthbearer.groups.claim.name";
+    public static final String USER_PREFIX = "sasl.oauthbearer.user.prefix";
+    public static final String OIDC_ISSUER = "oidc.issuer";
+    public static final String OIDC_CLIENT_ID = "oidc.client.id";
+    public static final String OIDC_CLIENT_SECRET = "oidc.client.secret";
+    public static final String OIDC_SCOPES = "oidc.scopes";
+
+    public static final String DEFAULT_CLIENT_ID = "millrace";
+    public static final String DEFAULT_SCOPES = "openid,profile,email";
 
     private BrokerBearerTokenKeys() {}
+
+    static List<ConfigKey> singleSignOn() {
+        return List.of(
+                broker(OIDC_ISSUER, STRING, null, ValidValues.any())
+                        .doc("URL of an OpenID Connect provider. Set it for single sign-on: the console logs people in"
+                                + " there, and SASL listeners and HTTP ports accept its tokens for oidc.client.id."),
+                broker(OIDC_CLIENT_ID, STRING, DEFAULT_CLIENT_ID, ValidValues.any())
+                        .doc("Id under which this cluster is registered at oidc.issuer. Tokens must name it as their"
+                                + " audience. Give each cluster its own, so that they do not accept each other's tokens."),
+                broker(OIDC_CLIENT_SECRET, PASSWORD, null, ValidValues.any())
+                        .doc("Secret of oidc.client.id. Set it if the provider does not allow a public client."),
+                broker(OIDC_SCOPES, LIST, DEFAULT_SCOPES, ValidValues.any())
+                        .doc("Scopes that the console asks for. Add groups or offline_access if the provider needs"
+                                + " them to send groups or a refresh token."));
+    }
 
     public static List<ConfigKey> bearerTokens() {
         return List.of(
                 broker(KEYS_URL, STRING, null, ValidValues.any())
                         .doc("Address from which the broker reads the public keys of the identity provider (JWKS): an"
-                                + " https:, http: or file: URL. Needed for the mechanism OAUTHBEARER."),
+                                + " https:, http: or file: URL. Needed for the mechanism OAUTHBEARER, unless oidc.issuer is set."),
                 broker(REFRESH_MS, LONG, "3600000", ValidValues.any())
                         .doc(
                                 "Interval in milliseconds at which the broker reads the keys of the identity provider"
@@ -42,14 +66,14 @@ public final class BrokerBearerTokenKeys {
                                 + " Raise it if the provider limits requests."),
                 broker(AUDIENCE, LIST, "", ValidValues.any())
                         .doc("Audiences that identify this cluster; a token must have been issued for one of them"
-                                + " (claim aud). Needed for the mechanism OAUTHBEARER."),
+                                + " (claim aud). Needed for the mechanism OAUTHBEARER. Single sign-on adds oidc.client.id."),
                 broker(ANY_AUDIENCE, BOOLEAN, "false", ValidValues.any())
                         .doc(
                                 "Accepts tokens that were issued for any audience, if no audience is set. Enable it only if"
                                         + " the identity provider serves nothing but this cluster."),
                 broker(ISSUER, STRING, null, ValidValues.any())
                         .doc("Issuer that a token must name (claim iss), usually the address of the identity provider."
-                                + " Needed for the mechanism OAUTHBEARER."),
+                                + " Needed for the mechanism OAUTHBEARER, unless oidc.issuer is set."),
                 broker(ANY_ISSUER, BOOLEAN, "false", ValidValues.any())
                         .doc(
                                 "Accepts tokens of any issuer whose signature is valid, if no issuer is set. Enable it only"
@@ -63,6 +87,9 @@ public final class BrokerBearerTokenKeys {
                 broker(USER_CLAIM, STRING, "sub", ValidValues.any())
                         .doc("Claim of a token that holds the name of the user. Change it to use another name than the"
                                 + " subject, such as preferred_username."),
+                broker(USER_PREFIX, STRING, null, ValidValues.any())
+                        .doc("Text before the name of each user with a token, such as sso:. Set it if people can choose"
+                                + " their names, so that none of them becomes a user with a password, such as admin."),
                 broker(GROUPS_CLAIM, STRING, "", ValidValues.claimPath())
                         .doc("Claim of a token that lists the groups of the user, such as groups or realm_access.roles."
                                 + " Set it to use ACLs for Group:NAME. Sessions then end with their token."));

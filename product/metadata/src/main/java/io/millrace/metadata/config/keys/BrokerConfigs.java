@@ -100,6 +100,7 @@ public final class BrokerConfigs {
                             BrokerSaslKeys.sasl(),
                             BrokerAclKeys.acls(),
                             BrokerBearerTokenKeys.bearerTokens(),
+                            BrokerBearerTokenKeys.singleSignOn(),
                             BrokerDelegationTokenKeys.delegationTokens(),
                             BrokerClusterKeys.cluster(),
                             BrokerMoveKeys.automaticMoves(),

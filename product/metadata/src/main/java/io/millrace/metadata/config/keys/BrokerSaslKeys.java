@@ -23,7 +23,7 @@ public final class BrokerSaslKeys {
                 broker(MECHANISMS, LIST, "SCRAM-SHA-256,SCRAM-SHA-512", ValidValues.any())
                         .doc("SASL mechanisms that clients can use: SCRAM-SHA-256, SCRAM-SHA-512, PLAIN and"
                                 + " OAUTHBEARER. Add PLAIN only for clients without SCRAM, because it sends the"
-                                + " password itself."),
+                                + " password itself. With oidc.issuer, the default includes OAUTHBEARER."),
                 broker(SESSION_MS_MAX, LONG, "0", ValidValues.any())
                         .doc("Time in milliseconds after which SASL clients must authenticate again; 0 disables it."
                                 + " Set it if a security policy limits the length of sessions."));

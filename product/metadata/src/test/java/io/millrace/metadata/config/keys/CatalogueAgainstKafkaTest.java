@@ -74,7 +74,12 @@ class CatalogueAgainstKafkaTest {
             "http.listen",
             "http.allowed.origins",
             "http.request.max.bytes",
+            "oidc.client.id",
+            "oidc.client.secret",
+            "oidc.issuer",
+            "oidc.scopes",
             "sasl.oauthbearer.groups.claim.name",
+            "sasl.oauthbearer.user.prefix",
             "ssl.principal.alternative.name",
             "super.users");
 

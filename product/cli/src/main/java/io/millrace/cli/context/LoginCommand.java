@@ -1,0 +1,196 @@
+package io.millrace.cli.context;
+
+import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.BootstrapServers;
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.Contexts;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.command.ResultCommand;
+import io.millrace.cli.command.SavedLogin;
+import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
+import io.millrace.security.oidc.OidcClient;
+import io.millrace.security.oidc.OidcRefusalException;
+import io.millrace.security.oidc.OidcSettings;
+import io.millrace.security.oidc.OidcTokens;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.config.SaslConfigs;
+import org.apache.kafka.common.config.SslConfigs;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace login}. */
+@Command(name = "login", header = "Log in with single sign-on.", description = """
+        Prints a page of the identity provider, which you open in a browser on any machine. Then saves the tokens in a
+        context, where only you can read them. Other commands use that context, and renew the tokens.
+        A client secret, if the provider needs one, comes from MILLRACE_OIDC_CLIENT_SECRET.\
+        """, footer = """
+        Examples:
+          millrace login -b kafka.example.com:9092 --issuer https://login.example.com/realms/staff --ca ca.pem
+          millrace login\
+        """)
+public final class LoginCommand extends ResultCommand {
+    private static final int TIMEOUT_SECONDS = 30;
+
+    @Option(
+            names = "--issuer",
+            paramLabel = "URL",
+            description = "The oidc.issuer of the cluster. Needed only the first time.")
+    @Nullable
+    String issuer;
+
+    @Option(
+            names = "--client-id",
+            paramLabel = "ID",
+            description = "The oidc.client.id of the cluster. Default: " + BrokerBearerTokenKeys.DEFAULT_CLIENT_ID + '.')
+    @Nullable
+    String clientId;
+
+    @Option(
+            names = "--scopes",
+            paramLabel = "NAMES",
+            description = "Separated by commas. Default: " + BrokerBearerTokenKeys.DEFAULT_SCOPES
+                    + ", and offline_access if the provider has it.")
+    @Nullable
+    String scopes;
+
+    @Option(
+            names = "--ca",
+            paramLabel = "FILE",
+            description = "Trust brokers with a certificate of this authority, such as meta/ca.pem of a broker.")
+    @Nullable
+    Path authority;
+
+    @Option(
+            names = "--context",
+            paramLabel = "CONTEXT",
+            description = "Context to create or change. Default: the host of --bootstrap, or the one in use.")
+    @Nullable
+    String context;
+
+    @Mixin
+    ContextOptions options = new ContextOptions();
+
+    @Override
+    public Integer call() throws InterruptedException {
+        Contexts contexts = Contexts.ofUser();
+        String name = contextName(contexts);
+        Map<String, String> settings = settings(contexts, name);
+        OidcSettings client = client(settings);
+        String address = settings.getOrDefault(ContextOptions.BOOTSTRAP, "");
+        new BootstrapServers(address).requireReachable();
+        OidcTokens tokens = logIn(client, !settings.containsKey(SavedLogin.SCOPES));
+        contexts.save(name, settings);
+        new SavedLogin(contexts, name).save(client, tokens);
+        requireAccepted(name, client);
+        contexts.use(name);
+        if (tokens.refreshToken().isEmpty()) {
+            warn("The identity provider has issued no refresh token, so this login ends in "
+                    + tokens.lifetimeMs() / 1000 + " seconds. Allow refresh tokens for the client " + client.clientId() + '.');
+        }
+        Stream.of("MILLRACE_BOOTSTRAP", "MILLRACE_CLIENT_CONFIG", "MILLRACE_CONTEXT")
+                .filter(variable -> Contexts.variable(variable)
+                        .filter(value -> !value.equals(name))
+                        .isPresent())
+                .forEach(variable -> warn(variable + " keeps commands from using this login. Unset it."));
+        printResult(
+                "Logged in to " + address + " as " + tokens.name() + ". Commands now use context " + name + '.',
+                "context",
+                name,
+                "bootstrap",
+                address,
+                "name",
+                tokens.name());
+        return ExitCode.DONE;
+    }
+
+    /** An address does not change the context in use, which can be that of another cluster. */
+    private String contextName(Contexts contexts) {
+        String name = Optional.ofNullable(context)
+                .or(() -> Optional.ofNullable(options.bootstrap)
+                        .map(address -> address.strip().replaceFirst(":\\d+\\s*(,.*)?$", ""))
+                        .map(host -> host.matches("\\w[\\w.-]{0,63}") ? host : "default"))
+                .or(contexts::selected)
+                .orElseThrow(() -> CliException.usage("The first login needs --bootstrap HOST:PORT and --issuer URL."));
+        var _ = contexts.file(name); // rejects an invalid name
+        return name;
+    }
+
+    private Map<String, String> settings(Contexts contexts, String name) {
+        Map<String, String> settings = options.applyTo(contexts, name);
+        if (settings.containsKey(SaslConfigs.SASL_JAAS_CONFIG)) {
+            throw CliException.usage("The settings of context " + name + " have another login (sasl.jaas.config)."
+                    + " Name a new context with --context, and leave that property out.");
+        }
+        settings.putIfAbsent(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "SASL_SSL");
+        Optional.ofNullable(issuer).ifPresent(value -> settings.put(SavedLogin.ISSUER, value));
+        Optional.ofNullable(clientId).ifPresent(value -> settings.put(SavedLogin.CLIENT_ID, value));
+        Optional.ofNullable(scopes).ifPresent(value -> settings.put(SavedLogin.SCOPES, value));
+        if (authority != null) {
+            if (!Files.isRegularFile(authority)) {
+                throw CliException.usage("--ca: file " + authority + " does not exist.");
+            }
+            settings.put(SslConfigs.SSL_TRUSTSTORE_TYPE_CONFIG, "PEM");
+            settings.put(
+                    SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG,
+                    authority.toAbsolutePath().toString());
+        }
+        return settings;
+    }
+
+    private static OidcSettings client(Map<String, String> settings) {
+        var client = new OidcSettings(
+                settings.getOrDefault(SavedLogin.ISSUER, ""),
+                settings.getOrDefault(SavedLogin.CLIENT_ID, BrokerBearerTokenKeys.DEFAULT_CLIENT_ID),
+                Contexts.variable("MILLRACE_OIDC_CLIENT_SECRET").orElse(""),
+                List.of(settings.getOrDefault(SavedLogin.SCOPES, BrokerBearerTokenKeys.DEFAULT_SCOPES)
+                        .split("[,\\s]+", -1)));
+        if (!client.hasValidIssuer()) {
+            throw CliException.usage(
+                    "Name the oidc.issuer of the cluster with --issuer: " + OidcSettings.ISSUER_RULE + '.');
+        }
+        if (client.clientId().isBlank()) {
+            throw CliException.usage("--client-id is empty. Name the oidc.client.id of the cluster.");
+        }
+        return client;
+    }
+
+    private OidcTokens logIn(OidcSettings client, boolean hasDefaultScopes) throws InterruptedException {
+        try {
+            return new OidcClient(client)
+                    .logInOnDevice(
+                            hasDefaultScopes,
+                            prompt -> printStatus("Open " + prompt.url() + " and confirm the code " + prompt.code()));
+        } catch (OidcRefusalException e) {
+            throw CliException.failed(
+                    e.getMessage() + ". Unless you have declined, check that the client " + client.clientId()
+                            + " may use the device flow and these --scopes.",
+                    e);
+        } catch (IOException e) {
+            throw CliException.failed(e.getMessage() + ".", e);
+        }
+    }
+
+    private static void requireAccepted(String name, OidcSettings client) {
+        try (Admin admin = ClientOptions.ofContext(name, TIMEOUT_SECONDS).admin()) {
+            AdminCommand.await(admin.describeCluster().clusterId());
+        } catch (SaslAuthenticationException | UnsupportedSaslMechanismException e) {
+            throw CliException.failed(
+                    "The broker has refused the token for " + client + ". Compare that with its oidc.client.id and"
+                            + " oidc.issuer. Its audit log has the reason.",
+                    e);
+        }
+    }
+}

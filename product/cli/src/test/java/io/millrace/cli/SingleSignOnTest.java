@@ -1,0 +1,260 @@
+package io.millrace.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.command.Contexts;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.server.BrokerConfig;
+import io.millrace.server.BrokerServer;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The console's routes and {@code millrace login} with a provider that fails or sends unusual tokens. The broker has started without it. */
+@Timeout(300)
+@Tag("system")
+class SingleSignOnTest {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final InProcessCommands PERSON = new InProcessCommands("");
+
+    private static Path folder;
+    private static FakeOidcProvider provider;
+    private static BrokerServer broker;
+    private static HttpClient http;
+
+    private record Answer(int status, JsonNode body) {
+        String text(String field) {
+            return body.path(field).asText();
+        }
+    }
+
+    @BeforeAll
+    static void start(@TempDir Path temporary) throws IOException {
+        folder = temporary;
+        System.setProperty(Contexts.DIRECTORY_PROPERTY, folder.resolve("contexts").toString());
+        provider = new FakeOidcProvider();
+        provider.isDown = true;
+        broker = InProcessCommands.broker(
+                folder.resolve("data"),
+                Map.of("admin.password", "secret"),
+                Map.of(
+                        "listen", "SASL_PLAINTEXT://127.0.0.1:0",
+                        "console.listen", "0",
+                        "oidc.issuer", provider.issuer(),
+                        "sasl.oauthbearer.sub.claim.name", "preferred_username",
+                        "sasl.oauthbearer.user.prefix", "sso:",
+                        "sasl.oauthbearer.groups.claim.name", "groups"));
+        http = HttpClient.newHttpClient();
+    }
+
+    @AfterAll
+    static void stop() {
+        System.clearProperty(Contexts.DIRECTORY_PROPERTY);
+        http.shutdownNow();
+        broker.close();
+        provider.close();
+    }
+
+    @BeforeEach
+    void resetProvider() {
+        provider.isDown = false;
+        provider.claims = Map.of();
+    }
+
+    private static Answer call(String route, String token, Map<String, String> body) {
+        try {
+            var request = HttpRequest.newBuilder(
+                            URI.create(broker.registryUrl().join().orElseThrow()).resolve("/api/" + route))
+                    .header("Content-Type", "application/json");
+            if (!token.isEmpty()) {
+                request.header("Authorization", "Bearer " + token);
+            }
+            if (!body.isEmpty()) {
+                request.POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)));
+            }
+            var response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            return new Answer(response.statusCode(), JSON.readTree(response.body()));
+        } catch (IOException | InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    /** Repeats the request while the flood of another test drains. */
+    private static Answer endLogin(String nonce) {
+        var request = Map.of("redirect", "http://localhost/", "code", "n", "nonce", nonce, "verifier", "v".repeat(43));
+        return await().pollDelay(Duration.ZERO)
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> call("sso-end", "", request), answer -> answer.status() != 429);
+    }
+
+    private static Answer session(String token) {
+        return call("session", token, Map.of());
+    }
+
+    @Test
+    void personNamedAdminIsAnotherUser() {
+        provider.claims = Map.of("preferred_username", "admin");
+
+        Answer session = session(endLogin("n").text("token"));
+
+        assertThat(session.text("user")).isEqualTo("sso:admin");
+        assertThat(session.body().get("onCluster")).isEmpty();
+    }
+
+    @Test
+    void refusesTokensOfAnotherLoginClientOrIssuer() throws IOException {
+        assertThat(endLogin("other").text("error")).contains("does not belong to this login");
+        assertThat(session(provider.token(Map.of())).status()).isEqualTo(200);
+        assertThat(session(provider.token(Map.of("aud", "wiki", "azp", "millrace"))).status())
+                .isEqualTo(401);
+        assertThat(session(provider.token(Map.of("iss", "https://other.example.com"))).status())
+                .isEqualTo(401);
+    }
+
+    @Test
+    void acceptsManyGroupsAndExplainsALinkInTheirPlace() {
+        provider.claims = Map.of(
+                "groups",
+                IntStream.range(0, 200).mapToObj("/%036d"::formatted).toList());
+        String token = endLogin("n").text("token");
+        assertThat(token).hasSizeGreaterThan(8 << 10);
+        assertThat(session(token).status()).isEqualTo(200);
+
+        provider.claims = Map.of("_claim_names", Map.of("groups", "src1"));
+        assertThat(endLogin("n").text("error")).contains("has a link in place of its claim groups");
+    }
+
+    @Test
+    void passwordsAndSessionsOutlastTheProvider() {
+        Answer login = endLogin("n");
+        Map<String, String> renewal = Map.of("refreshToken", login.text("refreshToken"));
+        provider.isDown = true;
+
+        assertThat(call("sso-renew", login.text("token"), renewal).status()).isEqualTo(503);
+        assertThat(session(login.text("token")).status()).isEqualTo(200);
+        String admin = call("login", "", Map.of("user", "admin", "password", "secret")).text("token");
+        assertThat(session(admin).text("user")).isEqualTo("admin");
+
+        provider.isDown = false;
+        assertThat(call("sso-renew", login.text("token"), renewal).status()).isEqualTo(200);
+        assertThat(call("sso-renew", login.text("token"), renewal).status()).isEqualTo(401);
+    }
+
+    @Test
+    void floodStopsAtTheBrokerAndLeavesUsersTheirRenewal() {
+        Answer login = endLogin("n");
+        Map<String, String> guess = Map.of("refreshToken", "guess");
+        await().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofSeconds(60)).until(() -> {
+            int before = provider.requests.get();
+            return call("sso-renew", "", guess).status() == 429 && provider.requests.get() == before;
+        });
+
+        assertThat(call("sso-renew", login.text("token"), Map.of("refreshToken", login.text("refreshToken")))
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private static Path logIn(String context) {
+        assertThat(PERSON.run("login -X security.protocol=SASL_PLAINTEXT --context " + context + " -b "
+                        + InProcessCommands.address(broker) + " --issuer " + provider.issuer()))
+                .contains("confirm the code U", "as ann");
+        return folder.resolve("contexts/" + context + ".tokens");
+    }
+
+    /** Moves one of the saved times into the past. */
+    private static void pass(Path tokens, String time) throws IOException {
+        Files.writeString(tokens, Files.readString(tokens).replaceFirst(time + ".time.ms=\\d+", time + ".time.ms=1"));
+    }
+
+    @Test
+    void concurrentCommandsRenewOnceAndLogoutRevokes() throws IOException {
+        provider.refreshTokens.clear();
+        Path tokens = logIn("renewed");
+        List<String> first = List.copyOf(provider.refreshTokens);
+        pass(tokens, "expiry");
+
+        assertThat(IntStream.range(0, 4)
+                        .mapToObj(_ -> PERSON.start("topic list --timeout 60", new PrintWriter(new StringWriter())))
+                        .toList())
+                .extracting(CompletableFuture::join)
+                .containsOnly(ExitCode.DONE);
+        assertThat(provider.refreshTokens).hasSize(1).doesNotContainAnyElementsOf(first);
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(tokens)))
+                .isEqualTo("rw-------");
+
+        PERSON.run("logout");
+        assertThat(provider.refreshTokens).isEmpty();
+        assertThat(PERSON.run(ExitCode.FAILED, "topic list")).contains("Run 'millrace login --context renewed'");
+    }
+
+    @Test
+    void commandsUseTheirTokenWhileTheProviderIsDown() throws IOException {
+        Path tokens = logIn("outage");
+        provider.isDown = true;
+        pass(tokens, "renewal");
+        PERSON.run("topic list --timeout 60");
+        pass(tokens, "expiry");
+        assertThat(PERSON.run(ExitCode.UNREACHABLE, "topic list")).contains("Cannot renew", "status 503");
+
+        provider.isDown = false;
+        PERSON.run("topic list --timeout 60");
+        provider.refreshTokens.clear();
+        pass(tokens, "expiry");
+        assertThat(PERSON.run(ExitCode.FAILED, "topic list")).contains("has ended", "invalid_grant");
+    }
+
+    @Test
+    void loginKeepsASavedPasswordAndReportsARefusedToken() {
+        String options = " -X security.protocol=SASL_PLAINTEXT -b " + InProcessCommands.address(broker);
+        PERSON.run("context set ops -X sasl.jaas.config=password" + options);
+        assertThat(PERSON.run(ExitCode.USAGE, "login --context ops --issuer " + provider.issuer()))
+                .contains("another login");
+
+        provider.claims = Map.of("aud", "wiki");
+        assertThat(PERSON.run(ExitCode.FAILED, "login --client-id wiki --issuer " + provider.issuer() + options))
+                .contains("The broker has refused the token for wiki");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            oidc.issuer                      | http://login.example.com  | must be an https URL
+            oidc.client.id                   | a,b                       | must be one id
+            listen                           | 127.0.0.1:9092            | needs a listener that accepts tokens
+            sasl.enabled.mechanisms          | SCRAM-SHA-512             | needs a listener that accepts tokens
+            sasl.oauthbearer.expected.issuer | https://other.example.com | contradicts oidc.issuer
+            sasl.oauthbearer.sub.claim.name  | preferred_username        | Set sasl.oauthbearer.user.prefix
+            """)
+    void refusesUnsafeSettings(String key, String value, String problem) {
+        Map<String, String> settings =
+                new HashMap<>(Map.of("listen", "SASL_SSL://127.0.0.1:9092", "oidc.issuer", "https://login.example.com"));
+        settings.put(key, value);
+
+        assertThatThrownBy(() -> BrokerConfig.of(settings, Map.of(), Map.of())).hasMessageContaining(problem);
+    }
+}

@@ -1,0 +1,52 @@
+package io.millrace.security.oidc;
+
+import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
+import io.millrace.metadata.config.keys.ConfigValues;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * The registration of a client at an OpenID Connect provider.
+ *
+ * @param secret empty for a public client
+ */
+public record OidcSettings(String issuer, String clientId, String secret, List<String> scopes) {
+    public static final String ISSUER_RULE =
+            "it must be an https URL without login and query, such as https://login.example.com/realms/staff."
+                    + " Only localhost may use http";
+
+    private static final Pattern PROTECTED_URL =
+            Pattern.compile("(https://([\\w.-]+|\\[[\\p{XDigit}:.]+])|http://(localhost|127(\\.\\d{1,3}){3}|\\[::1]))"
+                    + "(:\\d{1,5})?(/\\S*)?");
+
+    /** Empty without single sign-on. */
+    public static Optional<OidcSettings> of(ConfigValues values) {
+        return values.find(BrokerBearerTokenKeys.OIDC_ISSUER)
+                .map(Object::toString)
+                .filter(issuer -> !issuer.isEmpty())
+                .map(issuer -> new OidcSettings(
+                        issuer,
+                        values.string(BrokerBearerTokenKeys.OIDC_CLIENT_ID),
+                        values.find(BrokerBearerTokenKeys.OIDC_CLIENT_SECRET)
+                                .map(Object::toString)
+                                .orElse(""),
+                        values.list(BrokerBearerTokenKeys.OIDC_SCOPES)));
+    }
+
+    /** Whether the issuer follows {@link #ISSUER_RULE}. */
+    public boolean hasValidIssuer() {
+        return isProtected(issuer) && issuer.matches("[\\w:/.~@+=\\[\\]-]+");
+    }
+
+    /** Whether tokens and keys can pass to and from this URL without others reading or changing them. */
+    static boolean isProtected(String url) {
+        return PROTECTED_URL.matcher(url).matches();
+    }
+
+    /** Without the secret. */
+    @Override
+    public String toString() {
+        return clientId + " at " + issuer;
+    }
+}

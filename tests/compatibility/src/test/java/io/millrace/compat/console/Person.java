@@ -1,0 +1,46 @@
+package io.millrace.compat.console;
+
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.compat.Checkout;
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.JavaClients;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Runs {@code millrace} as a person with contexts of their own. */
+record Person(Path home) {
+    private static final Pattern PAGE = Pattern.compile("Open (\\S+) and confirm");
+
+    /** @param arguments separated by spaces */
+    ForkedCommand millrace(String arguments) {
+        List<String> command = Stream.concat(
+                        Stream.of(Checkout.root().resolve("millrace").toString()), Stream.of(arguments.split(" ")))
+                .toList();
+        return ForkedCommand.of(command).environment("XDG_CONFIG_HOME", home.toString());
+    }
+
+    /**
+     * Runs {@code millrace login}, and returns its output.
+     *
+     * @param confirm gets the address that the command prints
+     */
+    String logIn(String options, Consumer<String> confirm) {
+        ForkedCommand.Running login = millrace("login " + options).start();
+        try {
+            await().atMost(JavaClients.LIMIT)
+                    .until(() -> PAGE.matcher(login.errSoFar()).find()
+                            || !login.process().isAlive());
+            PAGE.matcher(login.errSoFar())
+                    .results()
+                    .map(found -> found.group(1))
+                    .forEach(confirm);
+            return login.result(JavaClients.LIMIT).assertSucceeded().out();
+        } finally {
+            login.process().destroy();
+        }
+    }
+}

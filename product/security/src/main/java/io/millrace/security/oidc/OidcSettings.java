@@ -5,6 +5,7 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.types.Password;
 
 /**
  * The registration of a client at an OpenID Connect provider.
@@ -29,7 +30,7 @@ public record OidcSettings(String issuer, String clientId, String secret, List<S
                         issuer,
                         values.string(BrokerBearerTokenKeys.OIDC_CLIENT_ID),
                         values.find(BrokerBearerTokenKeys.OIDC_CLIENT_SECRET)
-                                .map(Object::toString)
+                                .map(secret -> ((Password) secret).value())
                                 .orElse(""),
                         values.list(BrokerBearerTokenKeys.OIDC_SCOPES)));
     }

@@ -142,11 +142,17 @@ final class Browser implements AutoCloseable {
         load(address);
     }
 
-    private void load(String address) {
+    /** Does not wait for the load event, which a page that forwards the browser never has. */
+    JsonNode navigate(String address) {
         JsonNode navigation = send("Page.navigate", session, Map.of("url", address));
         if (navigation.has("errorText")) {
             throw new IllegalStateException(address + ": " + navigation.get("errorText"));
         }
+        return navigation;
+    }
+
+    private void load(String address) {
+        JsonNode navigation = navigate(address);
         await(address)
                 .atMost(PATIENCE)
                 .until(() -> loaded.contains(navigation.path("loaderId").asText()));

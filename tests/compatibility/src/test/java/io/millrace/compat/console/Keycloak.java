@@ -44,6 +44,8 @@ final class Keycloak implements AutoCloseable {
                         "--http-port=" + port)
                 .environment("JAVA_HOME", System.getProperty("java.home"))
                 .environment("JAVA_OPTS_APPEND", "-XX:TieredStopAtLevel=1")
+                // Keycloak would look for SSSD on the machine's message bus.
+                .environment("DBUS_SYSTEM_BUS_ADDRESS", "unix:path=" + folder.resolve("no-bus"))
                 .environment("KC_BOOTSTRAP_ADMIN_USERNAME", "admin")
                 .environment("KC_BOOTSTRAP_ADMIN_PASSWORD", "secret")
                 .start();

@@ -64,7 +64,7 @@ final class KeycloakIT {
             var ann = new Person(directory("ann"));
             String options = "-b " + cluster.bootstrap() + " --ca " + authority + " --issuer " + keycloak.issuer();
             assertThat(ann.logIn(options, page -> {
-                        browser.open(page);
+                        browser.navigate(page);
                         browser.submitForeignForm("#kc-login[name=login]", password("ann"));
                         browser.submitForeignForm("[name=accept]", Map.of());
                     }))

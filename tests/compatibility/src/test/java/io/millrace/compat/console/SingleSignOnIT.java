@@ -51,7 +51,7 @@ final class SingleSignOnIT {
                 var ann = new Person(folder);
                 String options = "-X security.protocol=SASL_PLAINTEXT --client-id commands -b " + broker.bootstrap();
                 assertThat(ann.logIn(options + " --issuer " + issuer, page -> {
-                            browser.open(page);
+                            browser.navigate(page);
                             browser.submitForeignForm("#confirm", Map.of());
                             browser.submitForeignForm("#login", ANN);
                         }))

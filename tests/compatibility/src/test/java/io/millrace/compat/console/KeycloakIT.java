@@ -74,7 +74,8 @@ final class KeycloakIT {
             assertThat(read(ann, "blue.orders").assertFailed().err()).contains("Not authorized");
 
             browser.open(console + "#/messages/red.orders");
-            browser.click("form button"); // Keycloak still knows her
+            browser.click("form button");
+            browser.submitForeignForm("#kc-login", password("ann"));
             browser.awaitArrival("red secret");
             seesOnly(browser, "red", "blue");
 
@@ -204,6 +205,6 @@ final class KeycloakIT {
             consume.process().destroy();
         }
         await().atMost(JavaClients.LIMIT)
-                .untilAsserted(() -> assertThat(text(browser)).contains("ann").doesNotContain("red.orders"));
+                .untilAsserted(() -> assertThat(text(browser)).doesNotContain("red.orders", "Log in to Millrace"));
     }
 }

@@ -44,12 +44,18 @@ final class FakeOidcProvider implements AutoCloseable {
     String token(Map<String, Object> others) throws IOException {
         long now = Instant.now().getEpochSecond();
         Map<String, Object> all = new HashMap<>(Map.of(
-                "iss", issuer(),
-                "aud", "millrace",
-                "sub", "7f3a",
-                "preferred_username", "ann",
-                "iat", now,
-                "exp", now + 3_600));
+                "iss",
+                issuer(),
+                "aud",
+                "millrace",
+                "sub",
+                "7f3a",
+                "preferred_username",
+                "ann",
+                "iat",
+                now,
+                "exp",
+                now + 3_600));
         all.putAll(claims);
         all.putAll(others);
         return TokenLogins.signed(JSON.writeValueAsString(all));
@@ -62,7 +68,17 @@ final class FakeOidcProvider implements AutoCloseable {
         Map<String, ?> result = switch (exchange.getRequestURI().getPath()) {
             case "/keys" -> JSON.readerForMapOf(Object.class).<Map<String, ?>>readValue(TokenLogins.publicKeys());
             case "/device" ->
-                Map.of("device_code", "d", "user_code", "U", "verification_uri", issuer(), "expires_in", 60, "interval", 1);
+                Map.of(
+                        "device_code",
+                        "d",
+                        "user_code",
+                        "U",
+                        "verification_uri",
+                        issuer(),
+                        "expires_in",
+                        60,
+                        "interval",
+                        1);
             case "/token" -> tokens(form);
             case "/revoke" -> Map.of("known", refreshTokens.remove(form.getOrDefault("token", "")));
             default -> description();
@@ -95,10 +111,14 @@ final class FakeOidcProvider implements AutoCloseable {
         String next = UUID.randomUUID().toString();
         refreshTokens.add(next);
         return Map.of(
-                "token_type", "Bearer",
-                "access_token", token(Map.of("aud", "another service")),
-                "id_token", token(Map.of("nonce", form.getOrDefault("code", ""))),
-                "refresh_token", next);
+                "token_type",
+                "Bearer",
+                "access_token",
+                token(Map.of("aud", "another service")),
+                "id_token",
+                token(Map.of("nonce", form.getOrDefault("code", ""))),
+                "refresh_token",
+                next);
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.Contexts;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.server.BrokerConfig;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.apache.kafka.clients.admin.Admin;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -57,7 +59,8 @@ class SingleSignOnTest {
     @BeforeAll
     static void start(@TempDir Path temporary) throws IOException {
         folder = temporary;
-        System.setProperty(Contexts.DIRECTORY_PROPERTY, folder.resolve("contexts").toString());
+        System.setProperty(
+                Contexts.DIRECTORY_PROPERTY, folder.resolve("contexts").toString());
         provider = new FakeOidcProvider();
         provider.isDown = true;
         broker = InProcessCommands.broker(
@@ -90,7 +93,8 @@ class SingleSignOnTest {
     private static Answer call(String route, String token, Map<String, String> body) {
         try {
             var request = HttpRequest.newBuilder(
-                            URI.create(broker.registryUrl().join().orElseThrow()).resolve("/api/" + route))
+                            URI.create(broker.registryUrl().join().orElseThrow())
+                                    .resolve("/api/" + route))
                     .header("Content-Type", "application/json");
             if (!token.isEmpty()) {
                 request.header("Authorization", "Bearer " + token);
@@ -131,17 +135,18 @@ class SingleSignOnTest {
     void refusesTokensOfAnotherLoginClientOrIssuer() throws IOException {
         assertThat(endLogin("other").text("error")).contains("does not belong to this login");
         assertThat(session(provider.token(Map.of())).status()).isEqualTo(200);
-        assertThat(session(provider.token(Map.of("aud", "wiki", "azp", "millrace"))).status())
+        assertThat(session(provider.token(Map.of("aud", "wiki", "azp", "millrace")))
+                        .status())
                 .isEqualTo(401);
-        assertThat(session(provider.token(Map.of("iss", "https://other.example.com"))).status())
+        assertThat(session(provider.token(Map.of("iss", "https://other.example.com")))
+                        .status())
                 .isEqualTo(401);
     }
 
     @Test
     void acceptsManyGroupsAndExplainsALinkInTheirPlace() {
         provider.claims = Map.of(
-                "groups",
-                IntStream.range(0, 200).mapToObj("/%036d"::formatted).toList());
+                "groups", IntStream.range(0, 200).mapToObj("/%036d"::formatted).toList());
         String token = endLogin("n").text("token");
         assertThat(token).hasSizeGreaterThan(8 << 10);
         assertThat(session(token).status()).isEqualTo(200);
@@ -158,7 +163,8 @@ class SingleSignOnTest {
 
         assertThat(call("sso-renew", login.text("token"), renewal).status()).isEqualTo(503);
         assertThat(session(login.text("token")).status()).isEqualTo(200);
-        String admin = call("login", "", Map.of("user", "admin", "password", "secret")).text("token");
+        String admin =
+                call("login", "", Map.of("user", "admin", "password", "secret")).text("token");
         assertThat(session(admin).text("user")).isEqualTo("admin");
 
         provider.isDown = false;
@@ -170,10 +176,12 @@ class SingleSignOnTest {
     void floodStopsAtTheBrokerAndLeavesUsersTheirRenewal() {
         Answer login = endLogin("n");
         Map<String, String> guess = Map.of("refreshToken", "guess");
-        await().pollInterval(Duration.ofMillis(1)).atMost(Duration.ofSeconds(60)).until(() -> {
-            int before = provider.requests.get();
-            return call("sso-renew", "", guess).status() == 429 && provider.requests.get() == before;
-        });
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(60))
+                .until(() -> {
+                    int before = provider.requests.get();
+                    return call("sso-renew", "", guess).status() == 429 && provider.requests.get() == before;
+                });
 
         assertThat(call("sso-renew", login.text("token"), Map.of("refreshToken", login.text("refreshToken")))
                         .status())
@@ -230,6 +238,23 @@ class SingleSignOnTest {
     }
 
     @Test
+    void runningClientWaitsForTheProvider() throws IOException {
+        Path tokens = logIn("waiting");
+        var options = ClientOptions.ofContext("waiting", 60);
+        Map<String, Object> settings = options.withUserProperties(options.connect());
+        provider.isDown = true;
+        pass(tokens, "expiry");
+        int before = provider.requests.get();
+
+        try (Admin admin = Admin.create(settings)) {
+            var cluster = admin.describeCluster().clusterId();
+            await().atMost(Duration.ofSeconds(60)).until(() -> provider.requests.get() > before + 1);
+            provider.isDown = false;
+            assertThat(cluster).succeedsWithin(Duration.ofSeconds(60));
+        }
+    }
+
+    @Test
     void loginKeepsASavedPasswordAndReportsARefusedToken() {
         String options = " -X security.protocol=SASL_PLAINTEXT -b " + InProcessCommands.address(broker);
         PERSON.run("context set ops -X sasl.jaas.config=password" + options);
@@ -251,8 +276,8 @@ class SingleSignOnTest {
             sasl.oauthbearer.sub.claim.name  | preferred_username        | Set sasl.oauthbearer.user.prefix
             """)
     void refusesUnsafeSettings(String key, String value, String problem) {
-        Map<String, String> settings =
-                new HashMap<>(Map.of("listen", "SASL_SSL://127.0.0.1:9092", "oidc.issuer", "https://login.example.com"));
+        Map<String, String> settings = new HashMap<>(
+                Map.of("listen", "SASL_SSL://127.0.0.1:9092", "oidc.issuer", "https://login.example.com"));
         settings.put(key, value);
 
         assertThatThrownBy(() -> BrokerConfig.of(settings, Map.of(), Map.of())).hasMessageContaining(problem);

@@ -53,7 +53,13 @@ final class ConsoleApi implements AutoCloseable {
     private final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().daemon().name("console-requests").factory());
 
-    ConsoleApi(ConsoleSources sources, RequestGuard guard, HttpLogins logins, Optional<OidcSettings> provider, LagHistory history, Executor blocking) {
+    ConsoleApi(
+            ConsoleSources sources,
+            RequestGuard guard,
+            HttpLogins logins,
+            Optional<OidcSettings> provider,
+            LagHistory history,
+            Executor blocking) {
         this.sources = sources;
         this.blocking = blocking;
         this.logins = logins;
@@ -128,12 +134,15 @@ final class ConsoleApi implements AutoCloseable {
     }
 
     private void onSignOn(String name, SingleSignOn.Step step) {
-        routes.on("POST", PATH + name, call -> signOn.map(flow -> call.wholeBody(LOGIN_BYTES_MAX)
-                        .thenCompose(body -> call.blocking(() -> parse(call, body)))
-                        .thenCompose(request -> flow.run(step, call, request, client(call)))
-                        .thenApply(result -> json(200, result)))
-                .orElseGet(() -> CompletableFuture.failedFuture(
-                        new ConsoleException("This broker has no single sign-on. Set oidc.issuer on all brokers"))));
+        routes.on(
+                "POST",
+                PATH + name,
+                call -> signOn.map(flow -> call.wholeBody(LOGIN_BYTES_MAX)
+                                .thenCompose(body -> call.blocking(() -> parse(call, body)))
+                                .thenCompose(request -> flow.run(step, call, request, client(call)))
+                                .thenApply(result -> json(200, result)))
+                        .orElseGet(() -> CompletableFuture.failedFuture(new ConsoleException(
+                                "This broker has no single sign-on. Set oidc.issuer on all brokers"))));
     }
 
     private CompletableFuture<HttpAnswer> logIn(HttpCall call) {

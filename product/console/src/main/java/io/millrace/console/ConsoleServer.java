@@ -121,7 +121,9 @@ public final class ConsoleServer implements AutoCloseable {
         try {
             HttpRoutes.Handler pages = withPages
                     ? this::guarded
-                    : _ -> error(404, "The console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms, or oidc.issuer")
+                    : _ -> error(
+                                    404,
+                                    "The console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms, or oidc.issuer")
                             .now();
             HttpRoutes services = new HttpRoutes()
                     .on(HttpRoutes.ANY_METHOD, "/v1(/.*)?", rest)
@@ -183,7 +185,8 @@ public final class ConsoleServer implements AutoCloseable {
     private static HttpAnswer failed(String name, Throwable failure) {
         String message = failure.getMessage();
         return switch (failure) {
-            case AuthenticationException _, OidcRefusalException _ -> error(401, message).with(Map.of("WWW-Authenticate", "Bearer"));
+            case AuthenticationException _, OidcRefusalException _ ->
+                error(401, message).with(Map.of("WWW-Authenticate", "Bearer"));
             case AuthorizationException _ -> error(403, message + " Ask an administrator for an ACL.");
             case ConsoleException _, ApiException _ -> error(400, message);
             case ThrottledException e -> error(429, message).with(Map.of("Retry-After", Long.toString(e.seconds())));

@@ -138,7 +138,8 @@ record HttpSetup(BrokerConfig config, RegistrySetup registry, OpenedResources op
     private ConsoleServer startConsole(ListenerConfig address, Shared shared, ConsoleSources sources)
             throws IOException {
         if (!config.hasConsolePages()) {
-            LOG.info("The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms, or oidc.issuer");
+            LOG.info(
+                    "The web console is off: its login needs SCRAM or PLAIN in sasl.enabled.mechanisms, or oidc.issuer");
         }
         var guard = new RequestGuard(address.host(), shared.tls() != null, config.consoleProxy());
         HttpPort port = shared.port("console", address.address(), 1);

@@ -105,7 +105,8 @@ final class SaslSetup {
                 .toList();
         if (withTokens.isEmpty()) {
             throw new InvalidSettingsException(
-                    issuerKey + " needs a listener that accepts tokens. Use SASL_SSL://HOST:PORT, and add OAUTHBEARER to "
+                    issuerKey
+                            + " needs a listener that accepts tokens. Use SASL_SSL://HOST:PORT, and add OAUTHBEARER to "
                             + BrokerSaslKeys.MECHANISMS + " if you have set that key",
                     issuerKey);
         }

@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.logging.ConsoleLogging;
 import java.nio.file.Path;
@@ -123,7 +124,7 @@ public final class ClientOptions {
         file.ifPresent(each -> all.putAll(PropertiesFile.read("--client-config", each)));
         address.ifPresent(each -> all.put(BOOTSTRAP, each));
         if (name.isPresent()
-                && all.containsKey(SavedLogin.ISSUER)
+                && all.containsKey(BrokerBearerTokenKeys.OIDC_ISSUER)
                 && !all.containsKey(SaslConfigs.SASL_JAAS_CONFIG)
                 && !properties.containsKey(SaslConfigs.SASL_JAAS_CONFIG)) {
             login = new SavedLogin(Contexts.ofUser(), name.get());

@@ -39,7 +39,7 @@ public final class CommandErrors {
             case TopicExistsException e ->
                 failure(ExitCode.FAILED, e, message + ". --if-not-exists skips topics that exist.");
             case SslAuthenticationException e -> failure(ExitCode.FAILED, e, explainHandshake(rootCause(e)));
-            case AuthenticationException e when rootOfLogin(e) instanceof CliException explained -> explained;
+            case AuthenticationException e when loginFailure(e) instanceof CliException explained -> explained;
             case AuthenticationException e ->
                 failure(
                         ExitCode.FAILED,
@@ -81,8 +81,8 @@ public final class CommandErrors {
     }
 
     /** Kafka's client wraps the failure of a {@link SavedLogin} several times. */
-    private static @Nullable Throwable rootOfLogin(@Nullable Throwable failure) {
-        return failure == null || failure instanceof CliException ? failure : rootOfLogin(failure.getCause());
+    private static @Nullable Throwable loginFailure(@Nullable Throwable failure) {
+        return failure == null || failure instanceof CliException ? failure : loginFailure(failure.getCause());
     }
 
     private static String explainHandshake(Throwable cause) {

@@ -1,5 +1,9 @@
 package io.millrace.cli.command;
 
+import static io.millrace.metadata.config.keys.BrokerBearerTokenKeys.OIDC_CLIENT_ID;
+import static io.millrace.metadata.config.keys.BrokerBearerTokenKeys.OIDC_CLIENT_SECRET;
+import static io.millrace.metadata.config.keys.BrokerBearerTokenKeys.OIDC_ISSUER;
+
 import io.millrace.security.oidc.OidcClient;
 import io.millrace.security.oidc.OidcRefusalException;
 import io.millrace.security.oidc.OidcSettings;
@@ -15,17 +19,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The tokens that {@code millrace login} has saved for a context. A provider that rotates refresh tokens ends the login if one is used twice,
+ * The tokens that {@code millrace login} has saved for a context, which then has the key {@code oidc.issuer}. A provider that rotates refresh tokens ends the login if one is used twice,
  * so commands change the file only under a lock. Safe for any thread and process.
  */
 public record SavedLogin(Contexts contexts, String context) {
-    /** The keys of a context with such a login. */
-    public static final String ISSUER = "oidc.issuer";
-
-    public static final String CLIENT_ID = "oidc.client.id";
-    public static final String SCOPES = "oidc.scopes";
-
-    private static final String SECRET = "oidc.client.secret";
     private static final String TOKEN = "token";
     private static final String REFRESH_TOKEN = "refresh.token";
     private static final String DUE_MS = "renewal.time.ms";
@@ -47,9 +44,9 @@ public record SavedLogin(Contexts contexts, String context) {
         contexts.saveTokens(
                 context,
                 Map.of(
-                        ISSUER, client.issuer(),
-                        CLIENT_ID, client.clientId(),
-                        SECRET, client.secret(),
+                        OIDC_ISSUER, client.issuer(),
+                        OIDC_CLIENT_ID, client.clientId(),
+                        OIDC_CLIENT_SECRET, client.secret(),
                         TOKEN, tokens.bearer(),
                         REFRESH_TOKEN, tokens.refreshToken(),
                         DUE_MS, Long.toString(issuedMs + (long) (RENEWAL_POINT * tokens.lifetimeMs())),
@@ -160,7 +157,7 @@ public record SavedLogin(Contexts contexts, String context) {
         }
 
         OidcSettings client() {
-            return new OidcSettings(text(ISSUER), text(CLIENT_ID), text(SECRET), List.of());
+            return new OidcSettings(text(OIDC_ISSUER), text(OIDC_CLIENT_ID), text(OIDC_CLIENT_SECRET), List.of());
         }
 
         boolean isDue() {

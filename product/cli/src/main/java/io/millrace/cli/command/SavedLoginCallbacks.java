@@ -61,12 +61,15 @@ public final class SavedLoginCallbacks implements AuthenticateCallbackHandler {
 
     private String awaitToken() throws IOException {
         long endNanos = System.nanoTime() + OUTAGE_MAX.toNanos();
-        while (true) {
+        for (boolean isFirst = true; ; isFirst = false) {
             try {
                 return Objects.requireNonNull(login).token();
             } catch (CliException e) {
                 if (e.exitCode() != ExitCode.UNREACHABLE || System.nanoTime() - endNanos > 0) {
                     throw new IOException(e.getMessage(), e);
+                }
+                if (isFirst) {
+                    System.err.println("millrace: " + e.getMessage());
                 }
             }
             try {

@@ -54,7 +54,8 @@ public final class LoginCommand extends ResultCommand {
     @Option(
             names = "--client-id",
             paramLabel = "ID",
-            description = "The oidc.client.id of the cluster. Default: " + BrokerBearerTokenKeys.DEFAULT_CLIENT_ID + '.')
+            description =
+                    "The oidc.client.id of the cluster. Default: " + BrokerBearerTokenKeys.DEFAULT_CLIENT_ID + '.')
     @Nullable
     String clientId;
 
@@ -91,14 +92,15 @@ public final class LoginCommand extends ResultCommand {
         OidcSettings client = client(settings);
         String address = settings.getOrDefault(ContextOptions.BOOTSTRAP, "");
         new BootstrapServers(address).requireReachable();
-        OidcTokens tokens = logIn(client, !settings.containsKey(SavedLogin.SCOPES));
+        OidcTokens tokens = logIn(client, !settings.containsKey(BrokerBearerTokenKeys.OIDC_SCOPES));
         contexts.save(name, settings);
         new SavedLogin(contexts, name).save(client, tokens);
         requireAccepted(name, client);
         contexts.use(name);
         if (tokens.refreshToken().isEmpty()) {
             warn("The identity provider has issued no refresh token, so this login ends in "
-                    + tokens.lifetimeMs() / 1000 + " seconds. Allow refresh tokens for the client " + client.clientId() + '.');
+                    + tokens.lifetimeMs() / 1000 + " seconds. Allow refresh tokens for the client " + client.clientId()
+                    + '.');
         }
         Stream.of("MILLRACE_BOOTSTRAP", "MILLRACE_CLIENT_CONFIG", "MILLRACE_CONTEXT")
                 .filter(variable -> Contexts.variable(variable)
@@ -135,9 +137,9 @@ public final class LoginCommand extends ResultCommand {
                     + " Name a new context with --context, and leave that property out.");
         }
         settings.putIfAbsent(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "SASL_SSL");
-        Optional.ofNullable(issuer).ifPresent(value -> settings.put(SavedLogin.ISSUER, value));
-        Optional.ofNullable(clientId).ifPresent(value -> settings.put(SavedLogin.CLIENT_ID, value));
-        Optional.ofNullable(scopes).ifPresent(value -> settings.put(SavedLogin.SCOPES, value));
+        Optional.ofNullable(issuer).ifPresent(value -> settings.put(BrokerBearerTokenKeys.OIDC_ISSUER, value));
+        Optional.ofNullable(clientId).ifPresent(value -> settings.put(BrokerBearerTokenKeys.OIDC_CLIENT_ID, value));
+        Optional.ofNullable(scopes).ifPresent(value -> settings.put(BrokerBearerTokenKeys.OIDC_SCOPES, value));
         if (authority != null) {
             if (!Files.isRegularFile(authority)) {
                 throw CliException.usage("--ca: file " + authority + " does not exist.");
@@ -152,10 +154,10 @@ public final class LoginCommand extends ResultCommand {
 
     private static OidcSettings client(Map<String, String> settings) {
         var client = new OidcSettings(
-                settings.getOrDefault(SavedLogin.ISSUER, ""),
-                settings.getOrDefault(SavedLogin.CLIENT_ID, BrokerBearerTokenKeys.DEFAULT_CLIENT_ID),
+                settings.getOrDefault(BrokerBearerTokenKeys.OIDC_ISSUER, ""),
+                settings.getOrDefault(BrokerBearerTokenKeys.OIDC_CLIENT_ID, BrokerBearerTokenKeys.DEFAULT_CLIENT_ID),
                 Contexts.variable("MILLRACE_OIDC_CLIENT_SECRET").orElse(""),
-                List.of(settings.getOrDefault(SavedLogin.SCOPES, BrokerBearerTokenKeys.DEFAULT_SCOPES)
+                List.of(settings.getOrDefault(BrokerBearerTokenKeys.OIDC_SCOPES, BrokerBearerTokenKeys.DEFAULT_SCOPES)
                         .split("[,\\s]+", -1)));
         if (!client.hasValidIssuer()) {
             throw CliException.usage(

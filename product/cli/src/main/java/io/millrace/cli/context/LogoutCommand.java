@@ -5,6 +5,7 @@ import io.millrace.cli.command.Contexts;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.command.SavedLogin;
+import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import java.io.IOException;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -31,9 +32,9 @@ public final class LogoutCommand extends ResultCommand {
         String name = Optional.ofNullable(context)
                 .or(contexts::selected)
                 .orElseThrow(() -> CliException.usage("No context is in use. Name one with --context."));
-        if (!contexts.read(name).containsKey(SavedLogin.ISSUER)) {
-            throw CliException.usage("Context " + name + " does not use single sign-on. 'millrace context delete " + name
-                    + "' removes it with its login.");
+        if (!contexts.read(name).containsKey(BrokerBearerTokenKeys.OIDC_ISSUER)) {
+            throw CliException.usage("Context " + name + " does not use single sign-on. 'millrace context delete "
+                    + name + "' removes it with its login.");
         }
         SavedLogin.Logout result;
         try {

@@ -44,7 +44,8 @@ public record OidcTokens(String bearer, String refreshToken, long lifetimeMs, St
                         claims.getExpirationTime().toInstant())
                 .toMillis();
         // Some providers date their tokens back by minutes.
-        long statedMs = Duration.ofSeconds(issued.getAccessToken().getLifetime()).toMillis();
+        long statedMs =
+                Duration.ofSeconds(issued.getAccessToken().getLifetime()).toMillis();
         return new OidcTokens(
                 bearer,
                 issued.getRefreshToken() == null

@@ -4,9 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.TokenPrincipal;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
 import java.util.TreeSet;
 import org.jose4j.json.JsonUtil;
+import org.jose4j.jwk.EcJwkGenerator;
+import org.jose4j.keys.EllipticCurves;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -48,6 +54,22 @@ class TokenClaimsTest {
         assertThatThrownBy(() ->
                         read("groups", "{'groups':['" + "ü".repeat(TokenPrincipal.GROUP_BYTES_MAX / 2) + "']}"))
                 .hasMessageContaining("the limit is");
+    }
+
+    @Test
+    void singleSignOnRefusesAnEmailAddressThatIsNotVerified(@TempDir Path folder) throws Exception {
+        var key = EcJwkGenerator.generateJwk(EllipticCurves.P256);
+        Path keys = Files.writeString(folder.resolve("keys.json"), TokenIssuer.keySet(key));
+        Map<String, Object> settings = TokenIssuer.settings(keys.toUri().toString());
+        settings.putAll(Map.of("oidc.issuer", "https://login.test", "sasl.oauthbearer.sub.claim.name", "email"));
+        String verified = TokenIssuer.claims("email", "\"ann@example.com\"", "email_verified", "true");
+
+        try (var tokens = new BearerTokens(settings)) {
+            assertThat(tokens.verify(TokenIssuer.token(key, "ES256", verified)).user())
+                    .isEqualTo("ann@example.com");
+            assertThatThrownBy(() -> tokens.verify(TokenIssuer.token(key, "ES256", verified.replace("true", "false"))))
+                    .hasMessageContaining("is not verified");
+        }
     }
 
     @Test

@@ -249,7 +249,8 @@ final class Browser implements AutoCloseable {
 
     private void assertHolds(String script, String description) {
         assertThat(evaluate(script).asBoolean())
-                .withFailMessage(() -> description + "\nThe page shows: " + evaluate("document.body.innerText") + errors)
+                .withFailMessage(
+                        () -> description + "\nThe page shows: " + evaluate("document.body.innerText") + errors)
                 .isTrue();
     }
 

@@ -69,7 +69,10 @@ final class KeycloakIT {
                         browser.submitForeignForm("[name=accept]", Map.of());
                     }))
                     .contains("as ann");
-            ann.millrace("produce red.orders --timeout 60").input("red secret\n").run().assertSucceeded();
+            ann.millrace("produce red.orders --timeout 60")
+                    .input("red secret\n")
+                    .run()
+                    .assertSucceeded();
             assertThat(read(ann, "red.orders").assertSucceeded().lines()).containsExactly("red secret");
             assertThat(read(ann, "blue.orders").assertFailed().err()).contains("Not authorized");
 
@@ -103,11 +106,16 @@ final class KeycloakIT {
     /** Keycloak is still starting. */
     private StartedCluster startCluster(Keycloak keycloak) {
         Map<String, String> settings = new HashMap<>(Map.of(
-                "listener.security.protocol.map", "PLAINTEXT:SASL_SSL",
-                "console.listen", consolePorts.getFirst().toString(),
-                "console.public.url", console,
-                "oidc.issuer", keycloak.issuer(),
-                "sasl.oauthbearer.groups.claim.name", "groups"));
+                "listener.security.protocol.map",
+                "PLAINTEXT:SASL_SSL",
+                "console.listen",
+                consolePorts.getFirst().toString(),
+                "console.public.url",
+                console,
+                "oidc.issuer",
+                keycloak.issuer(),
+                "sasl.oauthbearer.groups.claim.name",
+                "groups"));
         var cluster = StartedCluster.start("KeycloakIT", 1, settings);
         settings.put(
                 "join.key.file",

@@ -40,8 +40,9 @@ public final class BrokerBearerTokenKeys {
                         .doc("URL of an OpenID Connect provider. Set it for single sign-on: the console logs people in"
                                 + " there, and SASL listeners and HTTP ports accept its tokens for oidc.client.id."),
                 broker(OIDC_CLIENT_ID, STRING, DEFAULT_CLIENT_ID, ValidValues.any())
-                        .doc("Id under which this cluster is registered at oidc.issuer. Tokens must name it as their"
-                                + " audience. Give each cluster its own, so that they do not accept each other's tokens."),
+                        .doc(
+                                "Id under which this cluster is registered at oidc.issuer. Tokens must name it as their"
+                                        + " audience. Give each cluster its own, so that they do not accept each other's tokens."),
                 broker(OIDC_CLIENT_SECRET, PASSWORD, null, ValidValues.any())
                         .doc("Secret of oidc.client.id. Set it if the provider does not allow a public client."),
                 broker(OIDC_SCOPES, LIST, DEFAULT_SCOPES, ValidValues.any())
@@ -52,8 +53,9 @@ public final class BrokerBearerTokenKeys {
     public static List<ConfigKey> bearerTokens() {
         return List.of(
                 broker(KEYS_URL, STRING, null, ValidValues.any())
-                        .doc("Address from which the broker reads the public keys of the identity provider (JWKS): an"
-                                + " https:, http: or file: URL. Needed for the mechanism OAUTHBEARER, unless oidc.issuer is set."),
+                        .doc(
+                                "Address from which the broker reads the public keys of the identity provider (JWKS): an"
+                                        + " https:, http: or file: URL. Needed for the mechanism OAUTHBEARER, unless oidc.issuer is set."),
                 broker(REFRESH_MS, LONG, "3600000", ValidValues.any())
                         .doc(
                                 "Interval in milliseconds at which the broker reads the keys of the identity provider"
@@ -65,8 +67,9 @@ public final class BrokerBearerTokenKeys {
                         .doc("Maximum time in milliseconds between attempts to read the keys of the identity provider."
                                 + " Raise it if the provider limits requests."),
                 broker(AUDIENCE, LIST, "", ValidValues.any())
-                        .doc("Audiences that identify this cluster; a token must have been issued for one of them"
-                                + " (claim aud). Needed for the mechanism OAUTHBEARER. Single sign-on adds oidc.client.id."),
+                        .doc(
+                                "Audiences that identify this cluster; a token must have been issued for one of them"
+                                        + " (claim aud). Needed for the mechanism OAUTHBEARER. Single sign-on adds oidc.client.id."),
                 broker(ANY_AUDIENCE, BOOLEAN, "false", ValidValues.any())
                         .doc(
                                 "Accepts tokens that were issued for any audience, if no audience is set. Enable it only if"

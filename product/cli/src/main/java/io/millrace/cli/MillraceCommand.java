@@ -9,6 +9,8 @@ import io.millrace.cli.config.ConfigCommand;
 import io.millrace.cli.connect.ConnectCommand;
 import io.millrace.cli.connector.ConnectorCommand;
 import io.millrace.cli.context.ContextCommand;
+import io.millrace.cli.context.LoginCommand;
+import io.millrace.cli.context.LogoutCommand;
 import io.millrace.cli.doctor.DoctorCommand;
 import io.millrace.cli.group.GroupCommand;
 import io.millrace.cli.group.QueueCommand;
@@ -59,6 +61,8 @@ import picocli.CommandLine.Option;
             ConnectCommand.class,
             ConnectorCommand.class,
             DoctorCommand.class,
+            LoginCommand.class,
+            LogoutCommand.class,
             ContextCommand.class,
             CompletionCommand.class
         },
@@ -76,7 +80,7 @@ import picocli.CommandLine.Option;
               0  success
               1  the operation failed or was rejected
               2  invalid options or configuration
-              3  no broker or schema registry responded
+              3  no broker, schema registry or identity provider responded
               4  no such topic, partition, group, transaction, subject or connector\
             """)
 final class MillraceCommand extends CommandGroup implements IVersionProvider {

@@ -20,10 +20,12 @@ import io.millrace.broker.verification.HangingTransactionAborter;
 import io.millrace.broker.verification.LocalMarkerWriter;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.formats.registry.RegistryTransport;
+import io.millrace.http.HttpBudgets;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.command.SuperGroupsInFiles;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.keys.BrokerConfigs;
@@ -173,14 +175,16 @@ final class BrokerStartup {
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
         sweepDeletedTopics(metadata, storage, activity);
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
+        HttpBudgets budgets = HttpSetup.budgets(network, storage);
         Optional<InetSocketAddress> metricsAddress = monitoring.startMetrics(
                 metadata.node(),
                 new BrokerMetrics.Counts(
                         aborter::abortedCount, services.replication().repairs().events()),
                 shares,
                 pushedMetrics,
-                registry.metrics());
-        HttpSetup http = new HttpSetup(config, opened.add(registry), opened);
+                registry.metrics(),
+                budgets);
+        HttpSetup http = new HttpSetup(config, opened.add(registry), budgets, opened);
         http.startRegistry();
         return new Started(
                 metadata.node(),
@@ -227,7 +231,8 @@ final class BrokerStartup {
         return ClusterNode.openMember(
                 settings,
                 network.router(),
-                network.listeners().advertised().getFirst().address());
+                network.listeners().advertised().getFirst().address(),
+                network.listeners().startCheck());
     }
 
     /**
@@ -262,13 +267,16 @@ final class BrokerStartup {
     }
 
     private Brokers openBrokers(Network network, Metadata metadata, Storage storage) {
+        var addresses =
+                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress);
         BrokerConnections connections = opened.add(new BrokerConnections(
                 metadata.brokerId(),
-                new BrokerAddresses(metadata.brokerId(), metadata.log()::image, network.listeners()::firstAddress),
+                addresses,
                 id -> {
                     var broker = metadata.log().image().brokers().get(id);
                     return broker != null && broker.fenced();
                 },
+                id -> config.hasTlsBetweenBrokers() || addresses.requiresTls(id),
                 network.listeners().brokerTls(),
                 network.listeners().brokerKey(),
                 ReplicationSettings.responseMsMax(values),
@@ -345,19 +353,26 @@ final class BrokerStartup {
         metadata.node().register(endpoints, storage.logDirs());
         storage.logDirs().reconcile(metadata.node().identity(), metadata.node().isMember());
         AdminUserBootstrap.Commands commands = command -> StartupWait.applyUntilConfirmed(metadata.log(), command);
+        var superGroups = SuperGroupsInFiles.announce(
+                metadata.log().image(),
+                metadata.brokerId(),
+                AclSettings.of(values).superUsers());
+        if (superGroups.isPresent()) {
+            commands.apply(superGroups.get());
+        }
         var announcement = metadata.config().announceMinInSync(metadata.log().image());
         if (announcement.isPresent()) {
             StartupWait.applyUntilConfirmed(metadata.node().metadata(), announcement.get());
         }
-        if (!config.listeners().stream().allMatch(ListenerConfig::isSasl)) {
-            if (FirstSuperUser.isAnonymous(config.listeners())
-                    && AclSettings.of(values).superUsers().isEmpty()) {
-                FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
-            }
-            return Optional.empty();
+        if (FirstSuperUser.isAnonymous(config.listeners())
+                && AclSettings.of(values).superUsers().isEmpty()) {
+            FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
         }
-        if (SaslSetup.passwordMechanism(config, config.listeners().getFirst().name())
-                .isEmpty()) {
+        Optional<Endpoint> login = AdminUserBootstrap.listener(
+                        endpoints, isRestart && config.adminPassword().isPresent())
+                .filter(endpoint ->
+                        SaslSetup.passwordMechanism(config, endpoint.listener()).isPresent());
+        if (login.isEmpty()) {
             return Optional.empty();
         }
         var admin = new AdminUserBootstrap(
@@ -366,8 +381,8 @@ final class BrokerStartup {
                 config.adminPassword(),
                 !metadata.node().isMember(),
                 isRestart,
-                (user, password) -> network.listeners().clientProperties(endpoints.getFirst(), user, password));
-        metadata.log().subscribe(new ClientFileUpdates(admin.file(), endpoints.getFirst(), blocking));
+                (user, password) -> network.listeners().clientProperties(login.get(), user, password));
+        metadata.log().subscribe(new ClientFileUpdates(admin.file(), login.get(), blocking));
         return written;
     }
 

@@ -17,6 +17,7 @@ import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.tiering.BrokerTiering;
 import io.millrace.broker.tiering.TieringSources;
 import io.millrace.broker.topics.DeletedTopicRetention;
+import io.millrace.http.HttpBudgets;
 import io.millrace.metadata.clock.ClockStatus;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.ListenerKeys;
@@ -131,7 +132,10 @@ final class MonitoringSetup {
                 program.version(),
                 program.commit(),
                 clock.errorMs(),
-                clock.waitMs());
+                clock.waitMs(),
+                config.listeners().stream()
+                        .map(listener -> listener.protocol().name())
+                        .collect(Collectors.joining(",")));
     }
 
     private boolean isSecure(ListenerConfig listener) {
@@ -146,7 +150,8 @@ final class MonitoringSetup {
             BrokerMetrics.Counts counts,
             ShareGroups shares,
             PushedMetrics pushed,
-            RegistryMetrics registry)
+            RegistryMetrics registry,
+            HttpBudgets http)
             throws IOException {
         Optional<OtlpSettings> otlp = OtlpSettings.of(config.values());
         if (config.metrics().isEmpty() && otlp.isEmpty()) {
@@ -165,7 +170,8 @@ final class MonitoringSetup {
                         shares.deadLetters(),
                         connectors,
                         pushed,
-                        registry),
+                        registry,
+                        http),
                 node::quorum);
         if (otlp.isPresent()) {
             opened.add(new OtlpExporter(

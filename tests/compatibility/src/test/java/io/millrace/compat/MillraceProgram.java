@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 /** Millrace, started with {@code ./millrace start} from the source tree. */
 final class MillraceProgram implements BrokerProgram {
     /** The program refuses secrets as options, which other users of the machine could see. */
-    private static final Pattern SECRET = Pattern.compile("secret\\.key$|password$|jaas\\.config$");
+    private static final Pattern SECRET = Pattern.compile("secret(\\.key)?$|password$|jaas\\.config$");
 
     private static final Set<String> NO_SETTINGS =
             Set.of(BrokerProgram.LOG_DIRS, BrokerProgram.FEATURE_LEVEL, BrokerProgram.LAUNCHER);
@@ -57,9 +57,10 @@ final class MillraceProgram implements BrokerProgram {
                         Checkout.root().resolve("millrace").toString()),
                 "start",
                 "--data",
-                BrokerProgram.logDirs(home, settings),
-                "--listen",
-                address.toString()));
+                BrokerProgram.logDirs(home, settings)));
+        if (!settings.containsKey("listeners")) {
+            command.addAll(List.of("--listen", address.toString()));
+        }
         if (!address.host().equals(Host.LOCAL.address()) && !settings.containsKey("ssl.client.auth")) {
             command.add("--insecure");
         }

@@ -17,6 +17,7 @@
     <!-- It runs on the newer runtime with the help of AppInfoParser in this module. -->
     <mirror.version>4.3.1</mirror.version>
     <!-- the versions that connect-runtime uses -->
+    <maven.artifact.version>3.9.16</maven.artifact.version>
     <jersey.version>3.1.10</jersey.version>
     <jakarta.rs.version>3.1.0</jakarta.rs.version>
     <jackson.rs.version>2.21.7</jackson.rs.version>
@@ -76,6 +77,11 @@
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
       <version>1.28.0</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.maven</groupId>
+      <artifactId>maven-artifact</artifactId>
+      <version>${maven.artifact.version}</version>
     </dependency>
     <dependency>
       <groupId>jakarta.ws.rs</groupId>

@@ -175,10 +175,10 @@ final class UserFacts implements ClusterFacts {
 
     @Override
     public List<ConnectorList.Row> connectors() {
+        requireCluster();
         if (image.topic(ConnectTopics.REPORTS.topic()).isEmpty()) {
             return List.of();
         }
-        requireCluster();
         requireTime();
         return ConnectorList.find(view.operations());
     }

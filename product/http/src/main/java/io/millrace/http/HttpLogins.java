@@ -1,5 +1,6 @@
 package io.millrace.http;
 
+import com.google.common.base.Throwables;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
@@ -155,11 +156,7 @@ public final class HttpLogins {
         try {
             check().checkToken(client, token);
         } catch (IOException e) {
-            Throwable reason = e;
-            while (reason.getCause() != null) {
-                reason = reason.getCause();
-            }
-            throw unlessRefused(e, String.valueOf(reason.getMessage()));
+            throw unlessRefused(e, String.valueOf(Throwables.getRootCause(e).getMessage()));
         }
     }
 

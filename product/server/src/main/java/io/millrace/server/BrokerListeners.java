@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import io.millrace.network.peer.BrokerConnections.Encryption;
 import io.millrace.broker.access.Administrators;
 import io.millrace.broker.access.ListenerLogins;
 import io.millrace.broker.access.LockoutGuard;
@@ -229,14 +230,17 @@ final class BrokerListeners implements AutoCloseable {
         return brokerKey;
     }
 
-    /** Null if no listener uses TLS. */
+    /** For the connections to other brokers. Null if no listener uses TLS. */
     @Nullable
-    BrokerTls brokerTls() {
-        return tls == null ? null : tls.brokers();
+    Encryption encryption(BrokerAddresses others) {
+        return tls == null
+                ? null
+                : new Encryption(tls.brokers(), id -> config.hasTlsBetweenBrokers() || others.requiresTls(id));
     }
 
     StartCheck startCheck() {
-        return new TlsChangeCheck(config.hasTlsBetweenBrokers(), tls != null, new TlsProbe(brokerTls()));
+        var probe = new TlsProbe(tls == null ? null : tls.brokers());
+        return new TlsChangeCheck(config.hasTlsBetweenBrokers(), tls != null, probe);
     }
 
     /** See {@link SaslSetup#clientProperties}. */

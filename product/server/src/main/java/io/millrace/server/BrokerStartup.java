@@ -276,8 +276,7 @@ final class BrokerStartup {
                     var broker = metadata.log().image().brokers().get(id);
                     return broker != null && broker.fenced();
                 },
-                id -> config.hasTlsBetweenBrokers() || addresses.requiresTls(id),
-                network.listeners().brokerTls(),
+                network.listeners().encryption(addresses),
                 network.listeners().brokerKey(),
                 ReplicationSettings.responseMsMax(values),
                 Math.ceilDiv(NetworkSettings.eventLoops(values), 2)));

@@ -28,7 +28,7 @@ record UserRegistry(ConsoleSources sources, ClientAccess access, Charge memory) 
     RegistryClient client() {
         Optional<ExternalRegistryGuard> external = external();
         return new RegistryClient(
-                external.isPresent() ? external.get()::send : this::sendToCluster, memory::useForSchema);
+                external.isPresent() ? external.get() : this::sendToCluster, memory::useForSchema);
     }
 
     private RegistryResponse sendToCluster(RegistryRequest request) throws IOException {

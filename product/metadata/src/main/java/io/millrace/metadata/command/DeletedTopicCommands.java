@@ -1,10 +1,7 @@
 package io.millrace.metadata.command;
 
-import io.millrace.metadata.PartitionImage;
 import static io.millrace.metadata.PartitionChangeBuilder.without;
-import io.millrace.metadata.move.MoveImage;
-import io.millrace.metadata.move.MoveKind;
-import io.millrace.metadata.move.MoveImage.AutomaticMove;
+
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.DeletedTopics;
@@ -16,8 +13,12 @@ import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.RecordTransactionOutcome;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.move.MoveImage.AutomaticMove;
+import io.millrace.metadata.move.MoveKind;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -121,7 +122,8 @@ final class DeletedTopicCommands {
         for (int index = 0; index < topic.partitions().size(); index++) {
             PartitionImage partition = topic.partitions().get(index);
             if (partition.isReassigning()) {
-                List<Integer> original = without(partition.replicas(), partition.reassignment().adding());
+                List<Integer> original =
+                        without(partition.replicas(), partition.reassignment().adding());
                 all = all.withMove(topic.id(), index, new AutomaticMove(MoveKind.REPAIR, original));
             }
         }

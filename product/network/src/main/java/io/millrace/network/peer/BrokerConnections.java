@@ -72,9 +72,8 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     private final int thisBrokerId;
     private final IntFunction<Optional<InetSocketAddress>> addresses;
     private final IntPredicate isFenced;
-    private final @Nullable BrokerTls tls;
+    private final @Nullable Encryption encryption;
     private final @Nullable BrokerKey key;
-    private final IntPredicate requiresTls;
     private final long responseNanosMax;
     private final int eventLoopsMax;
     private final Map<Integer, Destination> destinations = new ConcurrentHashMap<>();
@@ -97,22 +96,12 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     private boolean closed;
 
-    /** Creates connections that all have TLS, or none. */
-    public BrokerConnections(
-            int thisBrokerId,
-            IntFunction<Optional<InetSocketAddress>> addresses,
-            IntPredicate isFenced,
-            @Nullable BrokerTls tls,
-            @Nullable BrokerKey key,
-            long responseMsMax,
-            int eventLoopsMax) {
-        this(thisBrokerId, addresses, isFenced, _ -> true, tls, key, responseMsMax, eventLoopsMax);
-    }
+    /** @param isRequired whether the connections to a broker need TLS */
+    public record Encryption(BrokerTls tls, IntPredicate isRequired) {}
 
     /**
      * @param addresses finds a broker's address by its id; empty if it is not known
-     * @param requiresTls whether the connections to a broker need TLS
-     * @param tls null if this broker has no listener with TLS
+     * @param encryption null if this broker has no listener with TLS
      * @param key authenticates this broker without TLS; null if all its connections need TLS
      * @param responseMsMax {@code replica.socket.timeout.ms}
      */
@@ -120,18 +109,16 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             int thisBrokerId,
             IntFunction<Optional<InetSocketAddress>> addresses,
             IntPredicate isFenced,
-            IntPredicate requiresTls,
-            @Nullable BrokerTls tls,
+            @Nullable Encryption encryption,
             @Nullable BrokerKey key,
             long responseMsMax,
             int eventLoopsMax) {
-        this.requiresTls = requiresTls;
         this.eventLoopsMax = eventLoopsMax;
         this.thisBrokerId = thisBrokerId;
         this.key = key;
         this.addresses = addresses;
         this.isFenced = isFenced;
-        this.tls = tls;
+        this.encryption = encryption;
         this.responseNanosMax = TimeUnit.MILLISECONDS.toNanos(responseMsMax);
     }
 
@@ -273,7 +260,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         }
 
         private @Nullable BrokerTls tlsToUse() {
-            return requiresTls.test(brokerId) ? tls : null;
+            return encryption != null && encryption.isRequired().test(brokerId) ? encryption.tls() : null;
         }
 
         /** Without a file descriptor there is no channel, and Netty reports that on another thread. */
@@ -294,11 +281,11 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             }
             BrokerConnection connection = new BrokerConnection(canAuthenticate(), onRoom);
             CompletableFuture<BrokerConnection> connected = new CompletableFuture<>();
-            BrokerTls encryption = tlsToUse();
-            var _ = bootstrap(loop, connection, encryption != null)
+            BrokerTls tls = tlsToUse();
+            var _ = bootstrap(loop, connection, tls != null)
                     .connect(address.get())
                     .addListener(
-                            (ChannelFutureListener) done -> opened(brokerId, encryption, done, connection, connected));
+                            (ChannelFutureListener) done -> opened(brokerId, tls, done, connection, connected));
             return connected;
         }
     }
@@ -325,7 +312,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
 
     private void opened(
             int brokerId,
-            @Nullable BrokerTls encryption,
+            @Nullable BrokerTls tls,
             ChannelFuture done,
             BrokerConnection connection,
             CompletableFuture<BrokerConnection> connected) {
@@ -333,7 +320,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             connected.completeExceptionally(done.cause());
             return;
         }
-        var _ = authenticate(brokerId, encryption, done.channel(), connection).whenComplete((_, failure) -> {
+        var _ = authenticate(brokerId, tls, done.channel(), connection).whenComplete((_, failure) -> {
             if (failure == null) {
                 connected.complete(connection);
             } else {
@@ -343,9 +330,9 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
     }
 
     private CompletableFuture<Void> authenticate(
-            int brokerId, @Nullable BrokerTls encryption, Channel channel, BrokerConnection connection) {
-        if (encryption != null) {
-            return BrokerAuthClient.authenticate(encryption, handshakes, channel, connection);
+            int brokerId, @Nullable BrokerTls tls, Channel channel, BrokerConnection connection) {
+        if (tls != null) {
+            return BrokerAuthClient.authenticate(tls, handshakes, channel, connection);
         }
         return key != null && connection.isAuthenticated()
                 ? BrokerKeyClient.authenticate(brokerId == thisBrokerId ? key::proofForItself : key::proof, channel)

@@ -79,7 +79,7 @@ public final class RecordMemory {
         }
 
         BudgetUsage usage() {
-            long usedKilobytes = kilobytesMax - free.availablePermits();
+            long usedKilobytes = (long) kilobytesMax - free.availablePermits();
             return new BudgetUsage(usedKilobytes * KB, (long) kilobytesMax * KB, waits.sum(), 0);
         }
     }

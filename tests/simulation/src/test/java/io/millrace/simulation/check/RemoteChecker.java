@@ -1,7 +1,5 @@
 package io.millrace.simulation.check;
 
-import java.util.Set;
-import java.util.HashSet;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.metadata.remote.RemotePartition;
@@ -24,9 +22,11 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -71,9 +71,14 @@ public final class RemoteChecker {
                 checkRecords(pointer, checked.endOffset());
                 checked = pointer;
                 objects.keys().stream()
-                        .filter(key -> ObjectNames.parse(key).orElseThrow().baseVersion() >= pointerVersion)
+                        .filter(key -> ObjectNames.parse(key)
+                                .filter(name -> name.baseVersion() >= pointerVersion)
+                                .isPresent())
                         .forEach(writtenInTime::add);
-                pointerVersion = image.remote().topic(topicId).map(remote -> remote.versionOf(index)).orElse(-1L);
+                pointerVersion = image.remote()
+                        .topic(topicId)
+                        .map(remote -> remote.versionOf(index))
+                        .orElse(-1L);
             }
         }
         for (SimulatedHost host : cluster.hosts()) {

@@ -11,6 +11,7 @@ import io.millrace.cli.command.Contexts;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
+import io.millrace.server.logging.ConsoleLogging;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** The console's routes and {@code millrace login} with a provider that fails or sends unusual tokens. The broker has started without it. */
 @Timeout(300)
@@ -240,7 +242,7 @@ class SingleSignOnTest {
     @Test
     void runningClientWaitsForTheProvider() throws IOException {
         Path tokens = logIn("waiting");
-        var options = ClientOptions.ofContext("waiting", 60);
+        var options = CommandLine.populateCommand(new ClientOptions(), "--context=waiting", "--timeout=60");
         Map<String, Object> settings = options.withUserProperties(options.connect());
         provider.isDown = true;
         pass(tokens, "expiry");
@@ -264,6 +266,38 @@ class SingleSignOnTest {
         provider.claims = Map.of("aud", "wiki");
         assertThat(PERSON.run(ExitCode.FAILED, "login --client-id wiki --issuer " + provider.issuer() + options))
                 .contains("The broker has refused the token for wiki");
+    }
+
+    @Test
+    void refusedLoginLeavesTheWorkingOne() {
+        logIn("working");
+        provider.claims = Map.of("aud", "wiki");
+        PERSON.run(ExitCode.FAILED, "login --client-id wiki");
+
+        PERSON.run("topic list --timeout 60");
+        assertThat(Contexts.ofUser().read("working")).doesNotContainKey("oidc.client.id");
+    }
+
+    @Test
+    void loginRefusesAContextOfAnotherClusterOrWithoutSasl() {
+        String options = " --issuer " + provider.issuer();
+        PERSON.run("context set localhost -b localhost:1 -X security.protocol=SSL");
+
+        assertThat(PERSON.run(ExitCode.USAGE, "login -b localhost:2" + options))
+                .contains("Context localhost is for localhost:1, not for localhost:2");
+        assertThat(PERSON.run(ExitCode.USAGE, "login -b localhost:1,localhost:2" + options))
+                .contains("security.protocol=SSL, which sends no token");
+    }
+
+    @Test
+    void loginReportsAProviderThatIsDownAndHidesKafkasLog() {
+        provider.isDown = true;
+        System.clearProperty(ConsoleLogging.LEVEL_PROPERTY);
+        String command = "login --context down -b " + InProcessCommands.address(broker) + " --issuer ";
+
+        assertThat(PERSON.run(ExitCode.UNREACHABLE, command + provider.issuer()))
+                .contains("status 503");
+        assertThat(System.getProperty(ConsoleLogging.LEVEL_PROPERTY)).isEqualTo("OFF");
     }
 
     @ParameterizedTest

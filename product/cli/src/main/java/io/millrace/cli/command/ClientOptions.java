@@ -83,12 +83,19 @@ public final class ClientOptions {
     /** Set with the settings, if they come from a context that {@code millrace login} has made, and nothing replaces its login. */
     private @Nullable SavedLogin login;
 
-    /** The options of a command that names only a context. */
-    public static ClientOptions ofContext(String name, int timeoutSeconds) {
+    /** The options for trying settings and a token of the identity provider before they are saved. */
+    public static ClientOptions ofToken(Map<String, String> settings, String token, int timeoutSeconds) {
+        Map<String, String> all = new HashMap<>(settings);
+        all.putAll(SavedLoginCallbacks.settingsOfToken(token));
         var options = new ClientOptions();
-        options.context = name;
+        options.settings = all;
         options.timeoutSeconds = timeoutSeconds;
         return options;
+    }
+
+    /** Shows or hides the warnings of Kafka's client. It has an effect only before the first class of Kafka creates a logger. */
+    public static void configureLogging(boolean verbose) {
+        System.setProperty(ConsoleLogging.LEVEL_PROPERTY, verbose ? "WARN" : "OFF");
     }
 
     public BootstrapServers bootstrapServers() {
@@ -164,7 +171,7 @@ public final class ClientOptions {
      */
     public Map<String, Object> connect() {
         int timeoutMs = timeoutMs();
-        System.setProperty(ConsoleLogging.LEVEL_PROPERTY, verbose ? "WARN" : "OFF");
+        configureLogging(verbose);
         bootstrapServers().requireReachable();
         if (login != null) {
             var _ = login.token(); // fails at once, and renews before the time limit of a request begins

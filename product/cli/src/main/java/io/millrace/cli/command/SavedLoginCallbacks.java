@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Supplier;
 import javax.security.auth.callback.Callback;
 import javax.security.auth.callback.UnsupportedCallbackException;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -23,16 +24,26 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SavedLoginCallbacks implements AuthenticateCallbackHandler {
     private static final String CONTEXT = "millrace.login.context";
+    private static final String TOKEN = "millrace.login.token";
 
     /** Kafka's clients treat each failure as final, so a running command waits here for a provider that restarts. */
     private static final Duration OUTAGE_MAX = Duration.ofMinutes(5);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    private @Nullable SavedLogin login;
+    private @Nullable Supplier<String> tokens;
 
     /** The properties with which a client uses this class. */
     static Map<String, String> settings(SavedLogin login) {
+        return settings(CONTEXT, login.context());
+    }
+
+    /** The same for one token that is not saved yet. */
+    static Map<String, String> settingsOfToken(String token) {
+        return settings(TOKEN, token);
+    }
+
+    private static Map<String, String> settings(String key, String value) {
         return Map.of(
                 SaslConfigs.SASL_MECHANISM,
                 OAuthBearerLoginModule.OAUTHBEARER_MECHANISM,
@@ -40,13 +51,15 @@ public final class SavedLoginCallbacks implements AuthenticateCallbackHandler {
                 OAuthBearerLoginModule.class.getName() + " required;",
                 SaslConfigs.SASL_CLIENT_CALLBACK_HANDLER_CLASS,
                 SavedLoginCallbacks.class.getName(),
-                CONTEXT,
-                login.context());
+                key,
+                value);
     }
 
     @Override
     public void configure(Map<String, ?> settings, String mechanism, List<AppConfigurationEntry> jaas) {
-        login = new SavedLogin(Contexts.ofUser(), String.valueOf(settings.get(CONTEXT)));
+        tokens = settings.get(TOKEN) instanceof String token
+                ? () -> token
+                : new SavedLogin(Contexts.ofUser(), String.valueOf(settings.get(CONTEXT)))::token;
     }
 
     @Override
@@ -63,7 +76,7 @@ public final class SavedLoginCallbacks implements AuthenticateCallbackHandler {
         long endNanos = System.nanoTime() + OUTAGE_MAX.toNanos();
         for (boolean isFirst = true; ; isFirst = false) {
             try {
-                return Objects.requireNonNull(login).token();
+                return Objects.requireNonNull(tokens).get();
             } catch (CliException e) {
                 if (e.exitCode() != ExitCode.UNREACHABLE || System.nanoTime() - endNanos > 0) {
                     throw new IOException(e.getMessage(), e);

@@ -1,5 +1,6 @@
 package io.millrace.cli.context;
 
+import com.google.common.base.Throwables;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.BootstrapServers;
 import io.millrace.cli.command.CliException;
@@ -13,10 +14,13 @@ import io.millrace.security.oidc.OidcClient;
 import io.millrace.security.oidc.OidcRefusalException;
 import io.millrace.security.oidc.OidcSettings;
 import io.millrace.security.oidc.OidcTokens;
+import io.millrace.security.oidc.OidcUnavailableException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -25,6 +29,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.UnsupportedSaslMechanismException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -86,6 +91,7 @@ public final class LoginCommand extends ResultCommand {
 
     @Override
     public Integer call() throws InterruptedException {
+        ClientOptions.configureLogging(false);
         Contexts contexts = Contexts.ofUser();
         String name = contextName(contexts);
         Map<String, String> settings = settings(contexts, name);
@@ -93,9 +99,9 @@ public final class LoginCommand extends ResultCommand {
         String address = settings.getOrDefault(ContextOptions.BOOTSTRAP, "");
         new BootstrapServers(address).requireReachable();
         OidcTokens tokens = logIn(client, !settings.containsKey(BrokerBearerTokenKeys.OIDC_SCOPES));
+        requireAccepted(settings, client, tokens);
         contexts.save(name, settings);
         new SavedLogin(contexts, name).save(client, tokens);
-        requireAccepted(name, client);
         contexts.use(name);
         if (tokens.refreshToken().isEmpty()) {
             warn("The identity provider has issued no refresh token, so this login ends in "
@@ -132,11 +138,20 @@ public final class LoginCommand extends ResultCommand {
 
     private Map<String, String> settings(Contexts contexts, String name) {
         Map<String, String> settings = options.applyTo(contexts, name);
+        if (context == null && options.bootstrap != null && contexts.names().contains(name)) {
+            requireSameCluster(name, contexts.read(name).getOrDefault(ContextOptions.BOOTSTRAP, ""), options.bootstrap);
+        }
         if (settings.containsKey(SaslConfigs.SASL_JAAS_CONFIG)) {
             throw CliException.usage("The settings of context " + name + " have another login (sasl.jaas.config)."
                     + " Name a new context with --context, and leave that property out.");
         }
         settings.putIfAbsent(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "SASL_SSL");
+        String protocol = settings.getOrDefault(CommonClientConfigs.SECURITY_PROTOCOL_CONFIG, "");
+        if (!protocol.toUpperCase(Locale.ROOT).startsWith("SASL_")) {
+            throw CliException.usage(
+                    "The settings of context " + name + " have security.protocol=" + protocol
+                            + ", which sends no token. Name a new context with --context, or add -X security.protocol=SASL_SSL.");
+        }
         Optional.ofNullable(issuer).ifPresent(value -> settings.put(BrokerBearerTokenKeys.OIDC_ISSUER, value));
         Optional.ofNullable(clientId).ifPresent(value -> settings.put(BrokerBearerTokenKeys.OIDC_CLIENT_ID, value));
         Optional.ofNullable(scopes).ifPresent(value -> settings.put(BrokerBearerTokenKeys.OIDC_SCOPES, value));
@@ -150,6 +165,18 @@ public final class LoginCommand extends ResultCommand {
                     authority.toAbsolutePath().toString());
         }
         return settings;
+    }
+
+    /** Clusters behind one host name differ only in their ports. */
+    private static void requireSameCluster(String name, String saved, String given) {
+        if (Collections.disjoint(addresses(saved), addresses(given))) {
+            throw CliException.usage("Context " + name + " is for " + saved + ", not for " + given
+                    + ". Name a new context with --context, or change this one with --context " + name + '.');
+        }
+    }
+
+    private static List<String> addresses(String bootstrap) {
+        return Stream.of(bootstrap.split(",", -1)).map(String::strip).toList();
     }
 
     private static OidcSettings client(Map<String, String> settings) {
@@ -180,18 +207,28 @@ public final class LoginCommand extends ResultCommand {
                     e.getMessage() + ". Unless you have declined, check that the client " + client.clientId()
                             + " may use the device flow and these --scopes.",
                     e);
+        } catch (OidcUnavailableException e) {
+            throw new CliException(ExitCode.UNREACHABLE, e.getMessage() + ".", e);
         } catch (IOException e) {
             throw CliException.failed(e.getMessage() + ".", e);
         }
     }
 
-    private static void requireAccepted(String name, OidcSettings client) {
-        try (Admin admin = ClientOptions.ofContext(name, TIMEOUT_SECONDS).admin()) {
+    /** Comes before anything is saved, so that a mistake does not replace a login that works. */
+    private static void requireAccepted(Map<String, String> settings, OidcSettings client, OidcTokens tokens) {
+        try (Admin admin = ClientOptions.ofToken(settings, tokens.bearer(), TIMEOUT_SECONDS)
+                .admin()) {
             AdminCommand.await(admin.describeCluster().clusterId());
         } catch (SaslAuthenticationException | UnsupportedSaslMechanismException e) {
             throw CliException.failed(
                     "The broker has refused the token for " + client + ". Compare that with its oidc.client.id and"
                             + " oidc.issuer. Its audit log has the reason.",
+                    e);
+        } catch (SslAuthenticationException e) {
+            throw CliException.failed(
+                    "TLS handshake failed: " + Throwables.getRootCause(e).getMessage()
+                            + ". If the broker's certificate is not trusted, name its CA certificate with --ca. The CA"
+                            + " certificate of a Millrace broker is meta/ca.pem in its data directory.",
                     e);
         }
     }

@@ -325,7 +325,8 @@ public final class OidcClient {
         try {
             response = request.send();
         } catch (IOException e) {
-            throw new IOException("Cannot reach the identity provider at " + request.getURI() + ": " + line(e), e);
+            throw new OidcUnavailableException(
+                    "Cannot reach the identity provider at " + request.getURI() + ": " + line(e), e);
         }
         if (response.getStatusCode() == 429 || response.getStatusCode() >= 500) {
             throw unavailable(request, response);
@@ -334,8 +335,10 @@ public final class OidcClient {
     }
 
     private static IOException unavailable(HTTPRequest request, HTTPResponse response) {
-        return new IOException("The identity provider is unavailable: " + request.getURI() + " answers with status "
-                + response.getStatusCode());
+        return new OidcUnavailableException(
+                "The identity provider is unavailable: " + request.getURI() + " answers with status "
+                        + response.getStatusCode(),
+                null);
     }
 
     /** The message of the cause can quote tokens. */

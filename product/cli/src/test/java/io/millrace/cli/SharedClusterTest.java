@@ -254,6 +254,19 @@ class SharedClusterTest {
     }
 
     @Test
+    void warnsThatAReaderOfAPrefixSharesTheGroupsOfItsOwner() {
+        admin.run("acl add --principal Group:pay --role owner --prefix pay.");
+        awaitAcls();
+
+        assertThat(admin.run("acl add --principal Group:bi --role reader --prefix pay."))
+                .contains("take the jobs of group pay.*, which Group:pay owns");
+        assertThat(admin.run("acl add --principal Group:audit --role reader --topic pay.* --group audit.*"))
+                .doesNotContain("take the jobs");
+        assertThat(admin.run("acl add --principal Group:pay --role reader --prefix pay."))
+                .doesNotContain("take the jobs");
+    }
+
+    @Test
     void onlySuperUsersChangeAGroupOfSuperUsers() {
         InProcessCommands helper = newUser("hal", "");
         admin.run("acl add --user hal --cluster --alter");

@@ -5,8 +5,12 @@ import io.millrace.migration.admin.SuperUsers;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -18,6 +22,7 @@ import picocli.CommandLine.Option;
             """, footer = """
         Examples:
           millrace acl add --principal Group:billing --role owner --prefix billing.
+          millrace acl add --principal Group:bi --role reader --topic 'billing.*' --group 'bi.*'
           millrace acl add --user ann --topic 'orders*' --read --write
           millrace acl add --user ann --topic orders --group billing --read
           millrace acl add --user ann --subject 'com.acme.*' --write
@@ -36,6 +41,9 @@ final class AclAddCommand extends AdminCommand {
         Set<String> before = SuperUsers.of(admin);
         await(admin.createAcls(acls).all());
         warnOfUnusedPrincipal(admin, options.requirePrincipal());
+        if (options.role == AclRole.READER && options.prefix != null) {
+            warnOfOwnedGroups(admin, acls);
+        }
         if (json) {
             AclText.sorted(acls).forEach(acl -> printJson(AclText.json(acl)));
             return;
@@ -45,5 +53,26 @@ final class AclAddCommand extends AdminCommand {
             print("This is the first ACL. Super users, who may do everything: "
                     + String.join(", ", SuperUsers.of(admin)) + ". All others now need ACLs.\n");
         }
+    }
+
+    /** Read on a group changes its progress, which few expect of a reader from another team. */
+    private void warnOfOwnedGroups(Admin admin, List<AclBinding> added) {
+        var owners = new AccessControlEntryFilter(null, null, AclOperation.ALL, AclPermissionType.ALLOW);
+        added.stream()
+                .map(AclBinding::pattern)
+                .filter(pattern -> pattern.resourceType() == ResourceType.GROUP)
+                .distinct()
+                .flatMap(groups ->
+                        AclText.sorted(await(admin.describeAcls(new AclBindingFilter(groups.toFilter(), owners))
+                                        .values()))
+                                .stream())
+                .filter(owner -> !owner.entry().principal().equals(options.requirePrincipal()))
+                .findFirst()
+                .ifPresent(owner ->
+                        warn(options.requirePrincipal() + " can now also move the offsets and take the jobs of "
+                                + AclText.resource(owner.pattern()) + ", which "
+                                + owner.entry().principal()
+                                + " owns. For another team, undo this with 'acl remove', and give it groups of its own:"
+                                + " --role reader --topic 'PREFIX*' --group 'TEAM*'."));
     }
 }

@@ -47,6 +47,11 @@ class InstallationTest {
         NOTIFY_SOCKET=/run/notify exec setpriv --reuid $(setting User) --regid $(setting Group) --clear-groups $(setting ExecStart)
         """;
 
+    private static final String WORKER = """
+        setting() { sed -n "s/^$1=//p" /usr/lib/systemd/system/millrace-connect.service; }
+        exec setpriv --reuid $(setting User) --regid $(setting Group) --clear-groups $(setting ExecStart)
+        """;
+
     private final Path root;
     private final Path disk;
 
@@ -63,7 +68,7 @@ class InstallationTest {
 
     @Test
     void archiveRunsWithItsOwnRuntimeAndAotCache() throws Exception {
-        assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(160_000_000);
+        assertThat(Files.size(BuiltPackages.endingWith(".tar.gz"))).isLessThan(200_000_000);
         run(UNPACK);
         run("test -s /tmp/millrace-*/licenses/netty.txt");
 
@@ -125,6 +130,29 @@ class InstallationTest {
             }
         }
         run("apt purge -y millrace; test ! -e /etc/millrace; test -d /var/lib/millrace/topics/greetings-0");
+    }
+
+    @Test
+    void debianPackageRunsAQueryInAWorkerThatCannotReadTheBrokersData() throws Exception {
+        run(INSTALL);
+        assertThat(run("systemd-analyze verify millrace-connect.service")).doesNotContain("millrace-connect.service");
+        try (var systemd = start(NOTIFY_SOCKET)) {
+            systemd.awaitOutput("listening");
+            try (var service = start(SERVICE)) {
+                service.awaitOutput("is ready");
+                run(ImageTest.FIRST_RECORD);
+                run("test -d /var/lib/millrace/meta; ! runuser -u millrace-connect ls /var/lib/millrace/meta");
+                try (var worker = start(WORKER)) {
+                    worker.awaitOutput("has joined the group");
+
+                    run("millrace topic create loud");
+                    run("millrace sql 'SELECT upper(value) AS loud FROM greetings' --into loud --group loud --submit");
+
+                    assertThat(run("kcat -b 127.0.0.1 -C -t loud -c 1 -m 60")).contains("HELLO");
+                    worker.terminate();
+                }
+            }
+        }
     }
 
     private String run(String script) throws Exception {

@@ -264,6 +264,11 @@ class SharedClusterTest {
                 .doesNotContain("take the jobs");
         assertThat(admin.run("acl add --principal Group:pay --role reader --prefix pay."))
                 .doesNotContain("take the jobs");
+
+        admin.run("acl add --principal Group:bi --role reader --prefix tax.");
+        awaitAcls();
+        assertThat(admin.run("acl add --principal Group:tax --role owner --prefix tax."))
+                .contains("Group:bi can also move the offsets and take the jobs of group tax.*");
     }
 
     @Test

@@ -88,7 +88,13 @@ class TlsListenerTest {
 
     private CompletableFuture<HeartbeatResponseData> heartbeat(BrokerTls tls, int generationId) {
         BrokerConnections client = new BrokerConnections(
-                0, broker -> Optional.of(address), _ -> false, new BrokerConnections.Encryption(tls, _ -> true), null, TimeUnit.SECONDS.toMillis(20), 1);
+                0,
+                broker -> Optional.of(address),
+                _ -> false,
+                new BrokerConnections.Encryption(tls, _ -> true),
+                null,
+                TimeUnit.SECONDS.toMillis(20),
+                1);
         connections.add(client);
         return client.send(
                 1,

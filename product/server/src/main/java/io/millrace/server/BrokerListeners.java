@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import io.millrace.network.peer.BrokerConnections.Encryption;
 import io.millrace.broker.access.Administrators;
 import io.millrace.broker.access.ListenerLogins;
 import io.millrace.broker.access.LockoutGuard;
@@ -20,13 +19,13 @@ import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.network.NetworkServer;
 import io.millrace.network.SaslListener;
 import io.millrace.network.TlsListener;
+import io.millrace.network.peer.BrokerConnections.Encryption;
 import io.millrace.network.peer.MixedPeerSockets;
 import io.millrace.network.peer.PlainPeerSockets;
 import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.security.BrokerKey;
 import io.millrace.security.ClusterSecrets;
 import io.millrace.security.sasl.ConfiguredUsers;
-import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.ClientFileUpdates;

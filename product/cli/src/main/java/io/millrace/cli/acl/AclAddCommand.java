@@ -5,11 +5,13 @@ import io.millrace.migration.admin.SuperUsers;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,8 +43,12 @@ final class AclAddCommand extends AdminCommand {
         Set<String> before = SuperUsers.of(admin);
         await(admin.createAcls(acls).all());
         warnOfUnusedPrincipal(admin, options.requirePrincipal());
-        if (options.role == AclRole.READER && options.prefix != null) {
-            warnOfOwnedGroups(admin, acls);
+        if (options.role == AclRole.READER || options.role == AclRole.OWNER) {
+            acls.stream()
+                    .map(AclBinding::pattern)
+                    .filter(pattern -> pattern.resourceType() == ResourceType.GROUP)
+                    .distinct()
+                    .forEach(groups -> warnOfOwnedGroups(admin, groups));
         }
         if (json) {
             AclText.sorted(acls).forEach(acl -> printJson(AclText.json(acl)));
@@ -55,24 +61,27 @@ final class AclAddCommand extends AdminCommand {
         }
     }
 
-    /** Read on a group changes its progress, which few expect of a reader from another team. */
-    private void warnOfOwnedGroups(Admin admin, List<AclBinding> added) {
-        var owners = new AccessControlEntryFilter(null, null, AclOperation.ALL, AclPermissionType.ALLOW);
-        added.stream()
-                .map(AclBinding::pattern)
-                .filter(pattern -> pattern.resourceType() == ResourceType.GROUP)
-                .distinct()
-                .flatMap(groups ->
-                        AclText.sorted(await(admin.describeAcls(new AclBindingFilter(groups.toFilter(), owners))
-                                        .values()))
-                                .stream())
-                .filter(owner -> !owner.entry().principal().equals(options.requirePrincipal()))
+    /** Read on a group changes its progress, which few expect of a reader from another team. Either role can come first. */
+    private void warnOfOwnedGroups(Admin admin, ResourcePattern groups) {
+        List<AclBinding> acls = AclText.sorted(
+                await(admin.describeAcls(new AclBindingFilter(groups.toFilter(), AccessControlEntryFilter.ANY))
+                        .values()));
+        List<String> owners = allowed(acls, AclOperation.ALL);
+        allowed(acls, AclOperation.READ).stream()
+                .filter(reader -> !owners.isEmpty() && !owners.contains(reader))
+                .filter(reader -> options.role == AclRole.OWNER || reader.equals(options.requirePrincipal()))
                 .findFirst()
-                .ifPresent(owner ->
-                        warn(options.requirePrincipal() + " can now also move the offsets and take the jobs of "
-                                + AclText.resource(owner.pattern()) + ", which "
-                                + owner.entry().principal()
-                                + " owns. For another team, undo this with 'acl remove', and give it groups of its own:"
-                                + " --role reader --topic 'PREFIX*' --group 'TEAM*'."));
+                .ifPresent(reader -> warn(reader + " can also move the offsets and take the jobs of "
+                        + AclText.resource(groups) + ", which " + owners.getFirst()
+                        + " owns. If it is another team, take its role away with 'acl remove', and give it groups of its own:"
+                        + " --role reader --topic 'PREFIX*' --group 'TEAM*'."));
+    }
+
+    private static List<String> allowed(List<AclBinding> acls, AclOperation operation) {
+        return acls.stream()
+                .map(AclBinding::entry)
+                .filter(entry -> entry.operation() == operation && entry.permissionType() == AclPermissionType.ALLOW)
+                .map(AccessControlEntry::principal)
+                .toList();
     }
 }

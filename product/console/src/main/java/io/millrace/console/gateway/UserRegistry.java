@@ -27,8 +27,7 @@ record UserRegistry(ConsoleSources sources, ClientAccess access, Charge memory) 
     /** Charges the request for parsing what it fetches. */
     RegistryClient client() {
         Optional<ExternalRegistryGuard> external = external();
-        return new RegistryClient(
-                external.isPresent() ? external.get() : this::sendToCluster, memory::useForSchema);
+        return new RegistryClient(external.isPresent() ? external.get() : this::sendToCluster, memory::useForSchema);
     }
 
     private RegistryResponse sendToCluster(RegistryRequest request) throws IOException {

@@ -284,8 +284,7 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
             BrokerTls tls = tlsToUse();
             var _ = bootstrap(loop, connection, tls != null)
                     .connect(address.get())
-                    .addListener(
-                            (ChannelFutureListener) done -> opened(brokerId, tls, done, connection, connected));
+                    .addListener((ChannelFutureListener) done -> opened(brokerId, tls, done, connection, connected));
             return connected;
         }
     }

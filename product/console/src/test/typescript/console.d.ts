@@ -150,10 +150,10 @@ interface Changes extends Record<PlainChange, object> {
 }
 
 interface ConnectorRow {
-  workers: string;
+  workers: string; runningTasks: number; lag: number;
   verdict: { state: string; problem: string; action: string };
   connector: {
-    name: string; type: string; consumerGroup: string; lag: number;
-    tasks: { state: string; hasWorker: boolean }[]; history: { failedMs: number; lastError: string };
+    name: string; type: string; consumerGroup: string;
+    tasks: unknown[]; history: { failedMs: number; lastError: string };
   };
 }

@@ -422,7 +422,7 @@ class ConnectCommandsTest {
                         "SELECT name FROM ids JOIN '" + files.resolve("tables/names.csv") + "' n ON n.id = value.id"))
                 .contains("Submitted the query as connector 'sql-names'");
         Supplier<String> rows = () -> root.run("consume names --until-end -X isolation.level=read_committed");
-        eventually(() -> assertThat(root.run("topic list")).contains("names"));
+        assertThat(root.run("topic list")).contains("names");
         eventually(() -> assertThat(rows.get()).isEqualTo("{\"name\":\"one\"}\n"));
 
         assertThat(root.run(submit, "SELECT value.id * 10 AS n FROM ids")).contains("Replaced the query");

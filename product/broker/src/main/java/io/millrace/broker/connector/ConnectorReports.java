@@ -58,7 +58,7 @@ public final class ConnectorReports {
             decode(entry)
                     .connectors()
                     .forEach(connector ->
-                            rows.add(new ConnectorList.Row(workers, connector, ConnectorVerdict.of(connector, ageMs))));
+                            rows.add(ConnectorList.Row.of(workers, connector, ConnectorVerdict.of(connector, ageMs))));
         });
         return new ConnectorList(rows, active);
     }

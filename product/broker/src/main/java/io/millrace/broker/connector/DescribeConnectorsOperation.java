@@ -53,6 +53,6 @@ public record DescribeConnectorsOperation(ConnectorReports reports) implements O
                 full.consumerGroup(),
                 full.lag(),
                 full.history());
-        return new ConnectorList.Row(row.workers(), connector, row.verdict());
+        return ConnectorList.Row.of(row.workers(), connector, row.verdict());
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.cli.connector;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.connector.ConnectorChange;
 import io.millrace.protocol.connector.ConnectorList;
@@ -20,6 +21,8 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.errors.AuthenticationException;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class ConnectorClient implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofSeconds(45);
     private static final long POLL_MS = 200;
+    private static final String NOT_WORKING = "is saved, but does not work";
 
     private final ClusterAdmin admin;
     private final ClusterAdmin patient;
@@ -91,8 +95,23 @@ public final class ConnectorClient implements AutoCloseable {
         }
         String group = existing.map(Row::workers).orElseGet(this::onlyActiveGroup);
         change(new ConnectorChange(group, name, mayReplace ? ConnectorChange.REPLACE : ConnectorChange.CREATE, config));
+        return requireNoProblem(await(name, state -> !state.equals(ConnectorVerdict.STARTING)), NOT_WORKING);
+    }
+
+    /** Returns a running connector when it has created a topic, so that the next command can read that. */
+    public Row awaitOutput(String name, String topic) {
         return requireNoProblem(
-                await(name, state -> !state.equals(ConnectorVerdict.STARTING)), "is saved, but does not work");
+                await(name, state -> !state.equals(ConnectorVerdict.RUNNING) || !isMissing(topic)), NOT_WORKING);
+    }
+
+    /** False also if the user may not know. */
+    private boolean isMissing(String topic) {
+        try {
+            AdminResponses.await(admin.describeTopics(List.of(topic)).allTopicNames());
+            return false;
+        } catch (UnknownTopicOrPartitionException | TopicAuthorizationException e) {
+            return e instanceof UnknownTopicOrPartitionException;
+        }
     }
 
     static Row requireNoProblem(Row row, String outcome) {

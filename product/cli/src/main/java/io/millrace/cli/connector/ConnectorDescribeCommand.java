@@ -75,7 +75,9 @@ final class ConnectorDescribeCommand extends ConnectorSubcommand {
     }
 
     private static String state(ConnectorList.Row row, ConnectorReport.Part task) {
-        return isOutdated(row) && !task.hasFailed() ? "unknown" : task.state().toLowerCase(Locale.ROOT);
+        return row.verdict().lacksWorker() && !task.hasFailed()
+                ? "unknown"
+                : task.state().toLowerCase(Locale.ROOT);
     }
 
     private static String tasks(ConnectorList.Row row) {

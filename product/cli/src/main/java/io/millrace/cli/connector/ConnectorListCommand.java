@@ -37,7 +37,7 @@ final class ConnectorListCommand extends ConnectorSubcommand {
                             row.connector().name() + (hasSeveralGroups ? " (" + row.workers() + ')' : ""),
                             row.connector().type(),
                             row.verdict().state(),
-                            runningTasks(row) + "/" + row.connector().tasks().size(),
+                            row.runningTasks() + "/" + row.connector().tasks().size(),
                             lag(row),
                             nullIfEmpty(lastError(row))));
             print(table.text());

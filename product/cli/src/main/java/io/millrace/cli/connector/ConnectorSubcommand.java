@@ -6,7 +6,6 @@ import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorReport;
-import io.millrace.protocol.connector.ConnectorVerdict;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -45,29 +44,14 @@ abstract class ConnectorSubcommand extends ResultCommand {
                 "state", row.verdict().state(),
                 "problem", nullIfEmpty(row.verdict().problem()),
                 "tasks", connector.tasks().size(),
-                "runningTasks", runningTasks(row),
+                "runningTasks", row.runningTasks(),
                 "lag", lag(row),
                 "restarts", connector.history().restarts(),
                 "lastError", nullIfEmpty(connector.history().lastError()));
     }
 
-    /** Without a worker, the last report says nothing about the present. */
-    static boolean isOutdated(ConnectorList.Row row) {
-        return row.verdict().state().equals(ConnectorVerdict.NO_WORKER);
-    }
-
-    static long runningTasks(ConnectorList.Row row) {
-        return isOutdated(row)
-                ? 0
-                : row.connector().tasks().stream()
-                        .filter(task -> task.hasWorker() && task.state().equals("RUNNING"))
-                        .count();
-    }
-
     static @Nullable Long lag(ConnectorList.Row row) {
-        return isOutdated(row) || row.connector().lag() == ConnectorReport.UNKNOWN
-                ? null
-                : row.connector().lag();
+        return row.lag() == ConnectorReport.UNKNOWN ? null : row.lag();
     }
 
     static @Nullable String nullIfEmpty(String text) {

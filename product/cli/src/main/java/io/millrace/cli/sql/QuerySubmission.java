@@ -27,8 +27,9 @@ record QuerySubmission(SqlCommand options, ParseResult given) {
                 throw CliException.failed(
                         "The connector '" + name + "' exists, and is no query. Choose another --group.");
             }
+            connectors.put(name, config(pipeline), true);
             String state =
-                    connectors.put(name, config(pipeline), true).verdict().state();
+                    connectors.awaitOutput(name, pipeline.output()).verdict().state();
             return (existing.isPresent() ? "Replaced the query of" : "Submitted the query as") + " connector '" + name
                     + "'. It is " + state + '.';
         }

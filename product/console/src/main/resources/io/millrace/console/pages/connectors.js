@@ -5,12 +5,6 @@ import { ask, searchBox } from './forms.js';
 import { live } from './live.js';
 import { mayOnCluster } from './session.js';
 
-/** Without a worker, the last report says nothing about the present. @param {ConnectorRow} row */
-const isOutdated = row => row.verdict.state === 'no worker';
-
-/** @param {ConnectorRow} row */
-const runningTasks = row => isOutdated(row) ? 0 : row.connector.tasks.filter(task => task.hasWorker && task.state === 'RUNNING').length;
-
 /** @param {ConnectorRow} row */
 const lastError = ({ connector: { history } }) => history.lastError ? `${duration(history.failedMs)} ago: ${history.lastError}` : '–';
 
@@ -37,8 +31,8 @@ export function connectors(page) {
         Connector: row => [row.connector.name, hasSeveralGroups && ` (${row.workers})`],
         Type: row => row.connector.type,
         State: ({ verdict }) => tag(verdict.state, verdict.problem ? 'error' : verdict.state === 'running' ? '' : 'warning'),
-        '#Tasks': row => `${runningTasks(row)} of ${row.connector.tasks.length}`,
-        '#Lag in records': row => number(isOutdated(row) || row.connector.lag < 0 ? null : row.connector.lag),
+        '#Tasks': row => `${row.runningTasks} of ${row.connector.tasks.length}`,
+        '#Lag in records': row => number(row.lag < 0 ? null : row.lag),
         Group: ({ connector }) => connector.consumerGroup ? link('group', connector.consumerGroup) : '–',
         'Last error': lastError,
         ...mayOnCluster('ALTER') && { Actions: controls },

@@ -51,6 +51,10 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
      * @param error empty unless it has failed
      */
     public record Part(int id, String state, String worker, boolean hasWorker, String error) {
+        public boolean runs() {
+            return hasWorker && state.equals("RUNNING");
+        }
+
         public boolean hasFailed() {
             return state.equals("FAILED");
         }

@@ -42,6 +42,10 @@ public record ConnectorVerdict(String state, String problem, String action) {
         return !problem.isEmpty();
     }
 
+    public boolean lacksWorker() {
+        return state.equals(NO_WORKER);
+    }
+
     public static ConnectorVerdict of(Connector connector, long reportAgeMs) {
         History history = connector.history();
         if (reportAgeMs > REPORT_AGE_MS_MAX) {
@@ -67,9 +71,7 @@ public record ConnectorVerdict(String state, String problem, String action) {
 
     private static ConnectorVerdict ofActive(Connector connector) {
         History history = connector.history();
-        boolean isAssigned = connector
-                .parts()
-                .allMatch(part -> part.hasWorker() && part.state().equals("RUNNING"));
+        boolean isAssigned = connector.parts().allMatch(Part::runs);
         if (history.stalledMs() > stallMsMax(connector.config())
                 && !connector.tasks().isEmpty()) {
             return new ConnectorVerdict(

@@ -175,10 +175,7 @@ public final class LogLoader {
         return ProducerLoader.snapshots(remaining);
     }
 
-    /**
-     * Of an entry that describes other records than the directory has, only the start and the end of the log count. Single segments
-     * with other records are kept under another name, and count as lost unless a current segment has their place.
-     */
+    /** Of an entry that describes other records than the directory has, only the start and the end of the log count. */
     private Checkpoint.Point applicablePart(Checkpoint.Point entry, SealedSegments saved, NavigableSet<Long> bases)
             throws IOException {
         ReturnedRecords returned = new ReturnedRecords(disk, path, bases, entry);
@@ -186,6 +183,13 @@ public final class LogLoader {
             LOG.warn("{} is an older copy, with records that were truncated since. Reading all of it", path);
             return Checkpoint.NOTHING_KNOWN.startingAt(entry.start()).withLostEnd(entry.lostBehind(-1));
         }
+        setAsideOlderSegments(returned, saved, bases);
+        return entry;
+    }
+
+    /** They are kept under another name, and count as lost unless a current segment has their place. */
+    private void setAsideOlderSegments(ReturnedRecords returned, SealedSegments saved, NavigableSet<Long> bases)
+            throws IOException {
         Set<Long> outdated = new TreeSet<>(returned.segments());
         for (long base : ExpectedFiles.mergedByCompaction(
                 bases,
@@ -210,7 +214,6 @@ public final class LogLoader {
             }
             disk.syncDirectory(path);
         }
-        return entry;
     }
 
     /** Adds the segments that stand for lost ones to the base offsets, and returns the entry to recover from. */

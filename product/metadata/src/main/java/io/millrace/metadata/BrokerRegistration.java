@@ -61,7 +61,7 @@ public record BrokerRegistration(
 
     /** Whether its connections to and from other brokers all have TLS. The first listener decides that. */
     public boolean requiresTls() {
-        return !endpoints.isEmpty() && endpoints.getFirst().isTls();
+        return !endpoints.isEmpty() && Endpoint.isTls(endpoints.getFirst().protocol());
     }
 
     public BrokerRegistration withEpoch(long newEpoch) {
@@ -78,7 +78,7 @@ public record BrokerRegistration(
 
     /** An advertised address. */
     public record Endpoint(String listener, String host, int port, SecurityProtocol protocol) {
-        public boolean isTls() {
+        public static boolean isTls(SecurityProtocol protocol) {
             return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
         }
 

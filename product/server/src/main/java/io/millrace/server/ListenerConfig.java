@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import static io.millrace.metadata.config.InvalidSettingsException.invalid;
 
+import io.millrace.metadata.BrokerRegistration.Endpoint;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
@@ -46,7 +47,7 @@ record ListenerConfig(String name, String host, int port, SecurityProtocol proto
     }
 
     boolean isTls() {
-        return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
+        return Endpoint.isTls(protocol);
     }
 
     /** Whether it listens on all addresses of the machine. */

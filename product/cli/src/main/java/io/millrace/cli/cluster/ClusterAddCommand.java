@@ -2,6 +2,7 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
+import io.millrace.metadata.BrokerRegistration.Endpoint;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
@@ -25,7 +26,7 @@ final class ClusterAddCommand extends AdminCommand {
     protected void run(Admin admin) {
         Collection<Node> brokers = await(admin.describeCluster().nodes());
         SecurityProtocol protocol = client.securityProtocol();
-        String command = startCommand(brokers, isTls(protocol));
+        String command = startCommand(brokers, Endpoint.isTls(protocol));
         printTextOrJson(instructions(command, brokers, protocol), JsonText.object("command", command));
     }
 
@@ -41,7 +42,7 @@ final class ClusterAddCommand extends AdminCommand {
 
     static String instructions(String command, Collection<Node> brokers, SecurityProtocol protocol) {
         boolean loopback = isOnlyLoopback(brokers);
-        boolean tls = isTls(protocol);
+        boolean tls = Endpoint.isTls(protocol);
         String where = loopback
                 ? "The brokers accept connections from this machine only. Run here, with another data directory and"
                         + " port:"
@@ -58,9 +59,5 @@ final class ClusterAddCommand extends AdminCommand {
         return brokers.stream()
                 .map(Node::host)
                 .allMatch(host -> host.startsWith("127.") || host.equals("localhost") || host.equals("::1"));
-    }
-
-    private static boolean isTls(SecurityProtocol protocol) {
-        return protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL;
     }
 }

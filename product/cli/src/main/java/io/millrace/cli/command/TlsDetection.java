@@ -1,5 +1,6 @@
 package io.millrace.cli.command;
 
+import io.millrace.metadata.BrokerRegistration.Endpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -25,7 +26,7 @@ public final class TlsDetection {
             return failure;
         }
         SecurityProtocol protocol = client.securityProtocol();
-        if (protocol == SecurityProtocol.SSL || protocol == SecurityProtocol.SASL_SSL) {
+        if (Endpoint.isTls(protocol)) {
             return failure;
         }
         for (InetSocketAddress address : client.bootstrapServers().resolve()) {

@@ -40,7 +40,7 @@ export function show(place, ...content) {
 
 /** @param {number[] | undefined} brokers */
 export const missing = (brokers, what = 'its part is') =>
-  brokers?.map(id => h('p', { class: 'problem partial incomplete' }, `Broker ${id} has not reported, so ${what} missing. This is normal while it joins or starts.`));
+  brokers?.map(id => h('p', { class: 'problem partial incomplete' }, `Broker ${id} has not reported, so ${what} missing. It is down, or still starting.`));
 
 /** @param {string} title @param {Content[]} actions */
 export const heading = (title, ...actions) => h('header', {}, h('h1', {}, title), h('div', { class: 'row' }, actions));

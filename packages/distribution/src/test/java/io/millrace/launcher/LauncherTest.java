@@ -248,7 +248,16 @@ class LauncherTest extends LauncherFixture {
         assertThat(sandbox.calls("join")).containsExactly("unset", "127.0.0.1:1");
     }
 
-    /** The JVM crashes on a cache that is incomplete after a power failure. */
+    /** The JVM would crash on a damaged cache. */
+    @Test
+    void letsTheJvmVerifyEachAotCache() throws Exception {
+        sandbox.with("MILLRACE_AOT", "");
+        sandbox.run(launcher, "start");
+        assertThat(sandbox.calls("java").getLast()).contains("broker.aot", "+VerifySharedSpaces");
+        sandbox.run(launcher, "topic");
+        assertThat(sandbox.calls("java").getLast()).contains("millrace.aot", "+VerifySharedSpaces");
+    }
+
     @Test
     void flushesAotCacheBeforeRenamingIt() throws Exception {
         sandbox.with("MILLRACE_AOT", "");

@@ -180,15 +180,16 @@ class ApplyCommandsTest {
                 .contains("done    delete topic d.old")
                 .doesNotContain("millrace:");
         assertThat(ann.run(ExitCode.FAILED, "export"))
-                .startsWith("incomplete:")
+                .startsWith("# Without replicationFactor where it is 1.")
                 .contains(
+                        "\nincomplete:",
                         "d.new:",
                         "d.q:",
                         "d.s:",
                         "all topics with these names: *",
                         "all subjects with these names: *",
                         "the ACLs")
-                .doesNotContain("e.other");
+                .doesNotContain("e.other", "replicationFactor:");
         assertThat(ann.run(ExitCode.FAILED, "apply --prune --allow-removal", file("{prefixes: e., topics: {}}")))
                 .contains("these names: e.*");
 
@@ -270,12 +271,44 @@ class ApplyCommandsTest {
     }
 
     @Test
-    void teamKeepsTheDeadLetterTopicOfAQueueWithoutOffsets() throws IOException {
+    void teamKeepsTheDeadLetterTopicsOfQueuesThatItCannotSee() throws IOException {
         root.run("acl add --user ann --role owner --prefix i.");
-        root.run("apply", file("queues: {i.q: }"));
+        root.run("apply", file("queues: {i.q: , foreign: {deadLetters: dlq.i.shared}}"));
 
         assertThat(ann.run("apply --prune --allow-removal", file("{prefixes: dlq.i., topics: {}}")))
-                .isEqualTo(UNCHANGED);
+                .contains("topic dlq.i.q: It stays", "topic dlq.i.shared: It stays", "Nothing to change");
+    }
+
+    @Test
+    void exportOfSchemasFitsItsOriginAndAnEmptyCluster() throws IOException {
+        String file = file("""
+                prefixes: j.
+                schemas:
+                  j.id:
+                    compatibility: none
+                    versions: [{version: 2, schema: '{"type": "fixed", "name": "J", "size": 16}'}]
+                  j.level: {compatibility: full}
+                  j.map:
+                    type: protobuf
+                    schema: 'syntax = "proto3"; message M { map<string, string> m = 1; message N {} }'
+                  j.order: {type: avro, schema: '[ "null", "J" ]', references: [{name: J, subject: j.id, version: 2}]}
+                """);
+        root.run("apply", file("schemas: {j.id: {type: avro, schema: '\"int\"'}}"));
+        root.run("apply", file);
+        root.run("schema delete j.id --version 1");
+        String export = root.run("export");
+        assertThat(export).contains("j.level:\n    compatibility: full").doesNotContain("~map-entries");
+        assertThat(root.run("apply", file(export))).isEqualTo(UNCHANGED);
+        String schemas = file(export.substring(export.indexOf("\nschemas:")));
+
+        try (var empty = InProcessCommands.broker(files.resolve("empty"), Map.of())) {
+            InProcessCommands copy = InProcessCommands.of(empty);
+            assertThat(copy.run("apply", schemas)).contains("j.id: Version 2 of the file becomes version 1");
+
+            assertThat(copy.run("schema list")).contains("j.map~map-entries");
+            assertThat(copy.run("apply", schemas)).isEqualTo(UNCHANGED);
+            assertThat(copy.run("apply --prune", file)).isEqualTo(UNCHANGED); // has other spellings than the export
+        }
     }
 
     @Test

@@ -41,6 +41,7 @@ final class ModelCluster {
     final List<String> gaps = new ArrayList<>();
     int brokers = 3;
     boolean isOpen;
+    boolean hidesQueues;
 
     static DesiredState file(String yaml) {
         return DesiredFiles.parse(Path.of("f.yaml"), yaml);
@@ -56,7 +57,7 @@ final class ModelCluster {
 
     ActualState state() {
         var traits = new ClusterTraits(
-                brokers, brokerConfig, Map.of(), unsupported, isOpen, Set.of(), Map.of(), List.of("w"));
+                brokers, brokerConfig, Map.of(), unsupported, isOpen, hidesQueues, Set.of(), Map.of(), List.of("w"));
         return new ActualState(resources, traits, gaps, List.of());
     }
 
@@ -116,7 +117,11 @@ final class ModelCluster {
                 resources.subjects().put(name, new SubjectSpec(level, subject.versions(), subject.lastNumber()));
             case ChangeRequest.RegisterSchema(var source) -> {
                 source.references()
-                        .forEach(reference -> assertThat(resources.subjects()).containsKey(reference.subject()));
+                        .forEach(reference -> assertThat(Objects.requireNonNull(
+                                                resources.subjects().get(reference.subject()))
+                                        .versions())
+                                .extracting(SchemaVersion::number)
+                                .contains(reference.version()));
                 List<SchemaVersion> versions = new ArrayList<>(subject.versions());
                 versions.add(new SchemaVersion(subject.lastNumber() + 1, source));
                 resources

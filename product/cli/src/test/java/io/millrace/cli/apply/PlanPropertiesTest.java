@@ -216,21 +216,22 @@ class PlanPropertiesTest {
                 .ifPresent(topic -> all.topics().put(topic, new TopicSpec(1, 3, Map.of(QueueSetup.ENABLE, "true"))));
     }
 
-    /** A subject can refer to one that comes later in the alphabet. */
+    /** A subject can refer to one that comes later in the alphabet, and whose deleted versions have left gaps. */
     private static void addSubject(Resources all, Random random) {
         Optional<CompatibilityLevel> level =
                 any(random, List.of(Optional.empty(), Optional.of(CompatibilityLevel.FULL_TRANSITIVE)));
+        int step = random.nextInt(1, 3);
         List<SchemaVersion> versions = IntStream.rangeClosed(1, random.nextInt(1, 3))
                 .mapToObj(number -> new SchemaVersion(
-                        number,
+                        number * step,
                         new SchemaSource(
                                 SchemaType.AVRO,
                                 "{\"type\":\"fixed\",\"name\":\"Id\",\"size\":1,\n\"doc\":\"" + number + "\"}")))
                 .toList();
         String name = any(random, List.of("x", "y"));
-        all.subjects().put(name, new SubjectSpec(level, versions, versions.size()));
+        all.subjects().put(name, new SubjectSpec(level, versions, versions.size() * step));
         var referring =
-                new SchemaSource(SchemaType.AVRO, "[\"null\",\"Id\"]", List.of(new SchemaReference("Id", name, 1)));
+                new SchemaSource(SchemaType.AVRO, "[\"null\",\"Id\"]", List.of(new SchemaReference("Id", name, step)));
         all.subjects().put("of " + name, new SubjectSpec(level, List.of(new SchemaVersion(1, referring)), 1));
     }
 }

@@ -1,15 +1,18 @@
 package io.millrace.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.apply.plan.Change;
 import io.millrace.cli.apply.plan.Plan;
 import io.millrace.cli.apply.plan.Section;
+import io.millrace.formats.schema.SchemaReference;
 import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PlanTest {
     private static List<String> texts(List<Change> changes) {
@@ -200,15 +203,87 @@ class PlanTest {
                 schemas:
                   s: {type: avro, schema: '"int"'}
                   t: {type: avro, schema: '"Id"', references: [{name: Id, subject: s, version: 7}]}
-                  u: {versions: [{version: 2, type: avro, schema: '"int"'}]}
                 """, false).problems())
                 .satisfiesExactly(
                         text -> assertThat(text).startsWith("f.yaml:2: subject s: The new version 2 is incompatible"),
-                        text -> assertThat(text).startsWith("f.yaml:3:").contains("version 7 of s"),
-                        text -> assertThat(text).startsWith("f.yaml:4:").contains("is version 1 in this cluster"));
+                        text -> assertThat(text).startsWith("f.yaml:3:").contains("version 7 of s"));
         assertThat(cluster.plan("schemas: {s: {compatibility: none, type: avro, schema: '\"int\"'}}", false)
                         .problems())
                 .isEmpty();
+    }
+
+    @Test
+    void translatesReferencesToTheNumbersOfTheCluster() {
+        String file = """
+                schemas:
+                  a:
+                    compatibility: none
+                    versions:
+                      - {version: 2, schema: '{"type": "fixed", "name": "A", "size": 2}'}
+                      - {version: 4, schema: '{"type": "fixed", "name": "A", "size": 4}'}
+                      - {version: 5, type: avro, schema: '["null", "B"]', references: [{name: B, subject: b, version: 3}]}
+                  b:
+                    versions:
+                      - version: 3
+                        schema: '{"type": "record", "name": "B", "fields": [{"name": "a", "type": "A"}]}'
+                        references: [{name: A, subject: a, version: 2}]
+                """;
+        assertThat(new ModelCluster().plan(file, false).warnings())
+                .hasSize(4)
+                .anyMatch(text -> text.contains("subject a: Version 4 of the file becomes version 2"));
+
+        ModelCluster cluster = ModelCluster.of(file);
+
+        assertThat(cluster.resources.subjects().values().stream()
+                        .flatMap(subject -> subject.versions().stream())
+                        .flatMap(version -> version.source().references().stream()))
+                .containsExactly(new SchemaReference("B", "b", 1), new SchemaReference("A", "a", 1));
+        assertThat(cluster.plan(file, false)).isEqualTo(new Plan(List.of(), List.of(), List.of()));
+        // The cluster has a version 1, but the file does not say that it means that one.
+        assertThat(cluster.plan(file.replace("a, version: 2", "a, version: 1"), false)
+                        .problems())
+                .singleElement()
+                .asString()
+                .contains("subject b: It refers to version 1 of a, whose versions have other numbers");
+        assertThatThrownBy(() -> ModelCluster.file(file.replace("version: 4", "version: 2")))
+                .hasMessageContaining("f.yaml:6")
+                .hasMessageContaining("'version: 2' twice");
+    }
+
+    @Test
+    void deletesSubjectsBeforeTopics() {
+        ModelCluster cluster = ModelCluster.of("{topics: {t: }, schemas: {s: {type: avro, schema: '\"int\"'}}}");
+
+        assertThat(texts(cluster.plan("{prefixes: '*', topics: {}, schemas: {}}", true)
+                        .changes()))
+                .containsExactly("delete subject s", "delete topic t");
+    }
+
+    @Test
+    void keepsDeadLetterTopicsWhileQueuesAreHidden() {
+        ModelCluster cluster = ModelCluster.of("topics: {dlq.plain: }\nqueues: {q: {deadLetters: dlq.letters}}");
+        cluster.resources.queues().clear();
+        String file = "{prefixes: dlq., topics: {}}";
+        assertThat(cluster.plan(file, true).changes()).hasSize(2);
+        cluster.hidesQueues = true;
+
+        Plan plan = cluster.plan(file, true);
+
+        assertThat(texts(plan.changes())).containsExactly("delete topic dlq.plain");
+        assertThat(plan.warnings()).singleElement().asString().startsWith("topic dlq.letters: It stays");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3, 5})
+    void exportOmitsTheUsualReplicationFactorIfTheDefaultIsHidden(int runningBrokers) {
+        ModelCluster cluster = ModelCluster.of("topics: {a: , b: {replicationFactor: 2}}");
+        cluster.brokerConfig.clear();
+        cluster.brokers = runningBrokers;
+
+        assertThat(cluster.export())
+                .startsWith("# Without replicationFactor where it is 3.")
+                .containsOnlyOnce("replicationFactor:")
+                .contains("replicationFactor: 2");
     }
 
     @Test

@@ -85,7 +85,7 @@ public final class ClusterStateReader {
             orGap("the connectors", "Describe", this::readConnectors);
         }
         var topics = new TopicStateReader(admin, wanted, prefixes, found, gaps, new HashMap<>());
-        topics.readQueues();
+        boolean hidesQueues = !topics.readQueues();
         List<String> foreignTopics = topics.readTopics();
         Map<String, CompatibilityLevel> levels = new HashMap<>();
         if (needs(Section.SCHEMAS, wanted.subjects())
@@ -100,7 +100,15 @@ public final class ClusterStateReader {
                 && !unsupported.containsKey(Section.ACLS)
                 && SuperUsers.areMissing(admin);
         var traits = new ClusterTraits(
-                brokers.size(), brokerConfig, topics.inherited(), unsupported, isOpen, inactiveGroups, levels, workers);
+                brokers.size(),
+                brokerConfig,
+                topics.inherited(),
+                unsupported,
+                isOpen,
+                hidesQueues,
+                inactiveGroups,
+                levels,
+                workers);
         return new ActualState(found, traits, gaps, foreignTopics);
     }
 

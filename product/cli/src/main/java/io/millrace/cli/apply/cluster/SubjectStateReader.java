@@ -1,20 +1,26 @@
 package io.millrace.cli.apply.cluster;
 
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.cli.apply.plan.Prefixes;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.cli.apply.plan.Resources.SchemaVersion;
 import io.millrace.cli.apply.plan.Resources.SubjectSpec;
 import io.millrace.cli.apply.plan.Section;
+import io.millrace.cli.apply.plan.VersionNumbering;
+import io.millrace.cli.apply.plan.VersionNumbering.NumberedVersion;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
+import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.migration.schemas.RegistryUnavailableException;
+import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.CompatibilityLevel;
 import io.millrace.system.IoRunnable;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +31,8 @@ import java.util.TreeSet;
 record SubjectStateReader(
         RegistryClient registry, Resources wanted, Prefixes prefixes, Resources found, List<String> gaps) {
     private static final int FORBIDDEN = 403;
+    private static final int NOT_FOUND = 404;
+    private static final JsonMapper JSON = new JsonMapper();
 
     /**
      * Returns false if the cluster has no registry.
@@ -37,7 +45,11 @@ record SubjectStateReader(
             Deque<String> waiting = new ArrayDeque<>(wanted.subjects().keySet());
             wanted.subjects().values().stream().flatMap(SubjectSpec::referenced).forEach(waiting::add);
             for (String prefix : prefixes.of(Section.SCHEMAS)) {
-                waiting.addAll(registry.subjects(prefix, false));
+                // The registry creates and deletes the second form of a Protobuf schema together with the first.
+                registry.subjects(prefix, false).stream().map(Companions::owner).forEach(waiting::add);
+            }
+            if (wanted.subjects().isEmpty() && prefixes.covers(Section.SCHEMAS, "")) { // as in an export
+                waiting.addAll(subjectsWithOnlyALevel());
             }
             for (var probe : VisibilityProbes.of(prefixes.of(Section.SCHEMAS), found.acls(), true)
                     .entrySet()) {
@@ -53,6 +65,7 @@ record SubjectStateReader(
                     });
                 }
             }
+            addSpellings(hidden);
             HiddenNames.gap("You may not read all subjects with these names", hidden, "Read")
                     .ifPresent(gaps::add);
             return true;
@@ -63,6 +76,32 @@ record SubjectStateReader(
             throw RegistryUnavailableException.orRefusal(
                     "read the schemas", e, "Check the registry with 'millrace schema list'.");
         }
+    }
+
+    /** Only the snapshot of Millrace's registry has them. It needs DescribeConfigs on the cluster, as a complete export does anyway. */
+    private Set<String> subjectsWithOnlyALevel() throws IOException {
+        Set<String> subjects = new TreeSet<>();
+        try {
+            RegistryExport.read(
+                            registry,
+                            RegistryExport.EMPTY_REVISION,
+                            page -> JSON.readTree(page)
+                                    .path("configs")
+                                    .valueStream()
+                                    .filter(config ->
+                                            config.hasNonNull("subject") && config.hasNonNull("compatibilityLevel"))
+                                    .map(config -> config.path("subject").asText())
+                                    .toList())
+                    .ifPresent(export -> export.pages().forEach(subjects::addAll));
+        } catch (RegistryErrorException e) {
+            if (e.status() != FORBIDDEN && e.status() != NOT_FOUND) {
+                throw e;
+            }
+        }
+        if (!subjects.isEmpty()) {
+            registry.subjects("", true).forEach(subjects::remove); // a deleted subject keeps its level
+        }
+        return subjects;
     }
 
     private static void orHidden(String name, Set<String> hidden, IoRunnable read) throws IOException {
@@ -86,7 +125,6 @@ record SubjectStateReader(
         SubjectSpec inFile = wanted.subjects().get(subject);
         int last = 0;
         if (inFile != null) {
-            addSpellings(subject, inFile, versions);
             last = numbers(subject, true).stream()
                     .mapToInt(Integer::intValue)
                     .max()
@@ -113,29 +151,42 @@ record SubjectStateReader(
                 && !wanted.subjects().containsKey(subject)) {
             for (SchemaVersion version : read.versions()) {
                 for (int id : registry.referencedBy(subject, version.number())) {
-                    referrers.addAll(registry.subjectsOf(id));
+                    registry.subjectsOf(id).stream().map(Companions::owner).forEach(referrers::add);
                 }
             }
         }
         return referrers;
     }
 
-    /** Only the registry knows which texts it takes for one schema. */
-    private void addSpellings(String subject, SubjectSpec inFile, List<SchemaVersion> versions) throws IOException {
-        for (SchemaVersion version : inFile.versions()) {
-            SchemaSource source = version.source();
-            if (!versions.isEmpty()
-                    && versions.stream().noneMatch(each -> each.source().equals(source))) {
-                try {
-                    registry.lookUp(subject, source, false)
-                            .ifPresent(same -> versions.add(new SchemaVersion(same.version(), source)));
-                } catch (RegistryErrorException e) {
-                    if (e.errorCode()
-                            != RegistryErrorException
-                                    .INVALID_SCHEMA) { // the plan explains that, or adds a missing reference
-                        throw e;
-                    }
+    /** Only the registry knows which texts it takes for one schema. Each version that it finds can change the references to that version. */
+    private void addSpellings(Set<String> hidden) throws IOException {
+        Set<Map.Entry<String, SchemaSource>> asked = new HashSet<>();
+        int before;
+        do {
+            before = asked.size();
+            for (NumberedVersion version : VersionNumbering.of(wanted, found)) {
+                if (version.isNew() && asked.add(Map.entry(version.subject(), version.source()))) {
+                    orHidden(version.subject(), hidden, () -> addSpelling(version.subject(), version.source()));
                 }
+            }
+        } while (asked.size() > before);
+    }
+
+    private void addSpelling(String subject, SchemaSource source) throws IOException {
+        SubjectSpec present = found.subjects().get(subject);
+        if (present == null || present.versions().isEmpty()) {
+            return;
+        }
+        try {
+            registry.lookUp(subject, source, false).ifPresent(same -> {
+                List<SchemaVersion> versions = new ArrayList<>(present.versions());
+                versions.add(new SchemaVersion(same.version(), source));
+                found.subjects().put(subject, new SubjectSpec(present.compatibility(), versions, present.lastNumber()));
+            });
+        } catch (RegistryErrorException e) {
+            // The plan explains an invalid schema, or adds the version that it refers to.
+            if (e.errorCode() != RegistryErrorException.INVALID_SCHEMA) {
+                throw e;
             }
         }
     }

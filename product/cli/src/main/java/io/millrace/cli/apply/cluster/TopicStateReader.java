@@ -48,11 +48,12 @@ record TopicStateReader(
         Resources found,
         List<String> gaps,
         Map<String, String> inherited) {
-    /** Before topics are pruned, it reads all queues, whose dead-letter topics have to stay. */
-    void readQueues() {
+    /** Before topics are pruned, it reads all queues, whose dead-letter topics have to stay. Returns false if it may have missed one. */
+    boolean readQueues() {
         Set<String> names = new TreeSet<>(wanted.queues().keySet());
+        boolean isComplete = true;
         if (prefixes.has(Section.QUEUES) || prefixes.has(Section.TOPICS)) {
-            names.addAll(configuredGroups());
+            isComplete = listQueues(names);
         }
         List<String> hidden = new ArrayList<>();
         for (List<String> piece : Pieces.of(names)) {
@@ -68,38 +69,38 @@ record TopicStateReader(
                         found.queues().put(name, new QueueSpec(Optional.empty(), config));
                     }
                 } catch (AuthorizationException e) {
+                    isComplete = false;
                     if (wanted.queues().containsKey(name) || prefixes.covers(Section.QUEUES, name)) {
                         hidden.add(name);
                     }
                 } catch (InvalidRequestException | UnsupportedVersionException e) {
                     gaps.add("The cluster has no queues: " + e.getMessage());
-                    return;
+                    return false;
                 }
             }
         }
         HiddenNames.gap("You may not read the settings of these groups", hidden, "DescribeConfigs")
                 .ifPresent(gaps::add);
+        return isComplete;
     }
 
-    private List<String> configuredGroups() {
+    /** Adds the names of groups that may be queues. Returns false if the user can list only some: those with offsets. */
+    private boolean listQueues(Set<String> names) {
         try {
-            return PolicyReader.configuredResources(admin).stream()
+            PolicyReader.configuredResources(admin).stream()
                     .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
                     .map(ConfigResource::name)
-                    .toList();
+                    .forEach(names::add);
+            return true;
         } catch (AuthorizationException e) {
             if (prefixes.has(Section.QUEUES)) {
                 gaps.add("You may not list all queues. That needs DescribeConfigs on the cluster.");
             }
-            Stream<String> shareGroups = await(admin.listGroups().all()).stream()
+            await(admin.listGroups().all()).stream()
                     .filter(group -> group.type().equals(Optional.of(GroupType.SHARE)))
-                    .map(GroupListing::groupId);
-            // A queue without offsets is not a group, but its dead-letter topic usually has its name.
-            Stream<String> namedByTopics = await(admin.listTopics().names()).stream()
-                    .filter(topic -> topic.startsWith(QueueSetup.LETTER_PREFIX))
-                    .map(topic -> topic.substring(QueueSetup.LETTER_PREFIX.length()))
-                    .filter(name -> !name.isEmpty());
-            return Stream.concat(shareGroups, namedByTopics).toList();
+                    .map(GroupListing::groupId)
+                    .forEach(names::add);
+            return false;
         }
     }
 

@@ -15,6 +15,8 @@ import io.millrace.formats.schema.SchemaType;
 import io.millrace.registry.state.CompatibilityLevel;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,10 +41,17 @@ final class SubjectEntries {
                         .anyMatch(field -> entry.find(field).isPresent())) {
             versions = List.of(entry);
         }
+        Set<Integer> labels = new HashSet<>();
+        List<SchemaVersion> read = new ArrayList<>();
+        for (YamlValue version : versions) {
+            read.add(readVersion(version, file));
+            int label = read.getLast().number();
+            if (label != Resources.UNSET && !labels.add(label)) {
+                throw version.error("The subject has 'version: " + label + "' twice. Give each entry its own number.");
+            }
+        }
         return new SubjectSpec(
-                entry.find("compatibility").map(value -> value.choice(List.of(CompatibilityLevel.values()))),
-                versions.stream().map(version -> readVersion(version, file)).toList(),
-                0);
+                entry.find("compatibility").map(value -> value.choice(List.of(CompatibilityLevel.values()))), read, 0);
     }
 
     private static SchemaVersion readVersion(YamlValue version, Path file) {
@@ -102,7 +111,7 @@ final class SubjectEntries {
         return entries;
     }
 
-    /** @param isNumbered whether references depend on the number, which can differ in another cluster */
+    /** @param isNumbered whether references need the number as a label */
     private static Map<String, Object> write(SchemaVersion version, boolean isNumbered) {
         Map<String, Object> entry = new LinkedHashMap<>();
         if (isNumbered) {

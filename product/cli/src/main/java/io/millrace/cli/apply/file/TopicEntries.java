@@ -1,6 +1,5 @@
 package io.millrace.cli.apply.file;
 
-import io.millrace.cli.apply.plan.ClusterTraits;
 import io.millrace.cli.apply.plan.ForeignTopics;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.cli.apply.plan.Resources.QueueSpec;
@@ -111,12 +110,10 @@ final class TopicEntries {
     }
 
     /** Leaves out the usual number of replicas, so that the file also fits a cluster of another size. */
-    static Map<String, Object> write(TopicSpec topic, ClusterTraits cluster) {
+    static Map<String, Object> write(TopicSpec topic, int usualReplicas) {
         Map<String, Object> entry = new LinkedHashMap<>();
         entry.put("partitions", topic.partitions());
-        String usual = cluster.brokerConfig().get("default.replication.factor");
-        if (topic.replicas() != Resources.UNSET
-                && !Integer.toString(topic.replicas()).equals(usual)) {
+        if (topic.replicas() != Resources.UNSET && topic.replicas() != usualReplicas) {
             entry.put("replicationFactor", topic.replicas());
         }
         putConfig(entry, topic.config());

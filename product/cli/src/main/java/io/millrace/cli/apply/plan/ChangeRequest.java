@@ -43,7 +43,8 @@ public sealed interface ChangeRequest {
 
     /**
      * The position in a plan. A resource comes after those that it needs, and deletions of data come last. An ACL that denies is added
-     * before those that allow and removed after them, so that an interruption grants nothing that it was to deny.
+     * before those that allow and removed after them, so that an interruption grants nothing that it was to deny. Subjects are
+     * deleted before topics, because a reference that the user cannot see makes the registry refuse, and no record is lost by then.
      */
     default int rank() {
         return switch (this) {
@@ -60,8 +61,8 @@ public sealed interface ChangeRequest {
             case RemoveAcl(AclBinding acl) -> AccessPlanner.denies(acl) ? 12 : 11;
             case DeleteConnector _ -> 13;
             case PutConnector _ -> 14;
-            case DeleteTopic _ -> 15;
-            case DeleteSubject _ -> 16;
+            case DeleteSubject _ -> 15;
+            case DeleteTopic _ -> 16;
         };
     }
 }

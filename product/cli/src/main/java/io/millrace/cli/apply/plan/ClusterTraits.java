@@ -17,6 +17,7 @@ import java.util.Set;
  * @param inherited the defaults that the topics which were read show
  * @param unsupported the reason why the cluster has nothing in a section, and takes nothing
  * @param isOpen whether clients log in, and have full access until there is an ACL
+ * @param hidesQueues whether queues may exist that the user cannot list or read
  * @param inactiveGroups groups of users that match no client
  * @param defaultLevels the compatibility level that each subject of the files has without one of its own
  * @param workers the groups of Connect workers that run
@@ -27,6 +28,7 @@ public record ClusterTraits(
         Map<String, String> inherited,
         Map<Section, String> unsupported,
         boolean isOpen,
+        boolean hidesQueues,
         Set<String> inactiveGroups,
         Map<String, CompatibilityLevel> defaultLevels,
         List<String> workers) {

@@ -62,6 +62,8 @@ public record Resources(
      */
     public record SubjectSpec(
             Optional<CompatibilityLevel> compatibility, List<SchemaVersion> versions, int lastNumber) {
+        static final SubjectSpec MISSING = new SubjectSpec(Optional.empty(), List.of(), 0);
+
         /** The subjects that its versions refer to. */
         public Stream<String> referenced() {
             return versions.stream()
@@ -71,6 +73,7 @@ public record Resources(
         }
     }
 
+    /** @param number in a file, the label that references use, or {@link #UNSET} */
     public record SchemaVersion(int number, SchemaSource source) {}
 
     /** @param config without the name */

@@ -1,13 +1,14 @@
 package io.millrace.cli.apply.plan;
 
 import io.millrace.cli.acl.AclText;
-import io.millrace.cli.apply.plan.Resources.SchemaVersion;
 import io.millrace.cli.apply.plan.Resources.SubjectSpec;
+import io.millrace.cli.apply.plan.VersionNumbering.NumberedVersion;
 import io.millrace.cli.schema.FileCompatibility;
 import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.registry.SchemaImports;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.registry.state.CompatibilityLevel;
 import java.util.ArrayList;
@@ -15,19 +16,17 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Plans the versions and compatibility levels of subjects, and checks each new version as the registry will. */
 final class SchemaPlanner {
-    private static final SubjectSpec MISSING = new SubjectSpec(Optional.empty(), List.of(), 0);
-
     private final PlanDraft draft;
     private final List<String> surplus;
-    private final Set<String> visited = new HashSet<>();
+    private final Set<String> deleted = new HashSet<>();
 
     /** The versions of each subject after the changes that are planned so far. */
     private final Map<String, SortedMap<Integer, SchemaSource>> planned = new HashMap<>();
@@ -40,7 +39,24 @@ final class SchemaPlanner {
     }
 
     void plan() {
-        draft.wanted.subjects().keySet().forEach(this::plan);
+        draft.wanted.subjects().forEach(this::planLevel);
+        List<NumberedVersion> numbered = VersionNumbering.of(draft.wanted, draft.present);
+        Map<String, List<NumberedVersion>> bySubject = numbered.stream()
+                .collect(Collectors.groupingBy(NumberedVersion::subject, TreeMap::new, Collectors.toList()));
+        Set<String> refused = new HashSet<>();
+        bySubject.forEach((subject, versions) -> {
+            if (refusesOlderVersion(subject, versions)) {
+                refused.add(subject);
+            }
+        });
+        for (NumberedVersion version : numbered) {
+            refuseAmbiguousReferences(version, bySubject);
+            if (version.isNew() && !refused.contains(version.subject())) {
+                register(version);
+            }
+        }
+        bySubject.keySet().removeAll(refused);
+        bySubject.values().forEach(versions -> warnOfNewerVersion(versions.getLast()));
         refuseDanglingReferences();
         surplus.forEach(this::delete);
     }
@@ -50,7 +66,8 @@ final class SchemaPlanner {
         Stream.concat(draft.wanted.subjects().keySet().stream(), draft.present.subjects().keySet().stream())
                 .distinct()
                 .filter(subject -> !surplus.contains(subject))
-                .forEach(subject -> Stream.of(draft.wanted.subjects().getOrDefault(subject, MISSING), present(subject))
+                .forEach(subject -> Stream.of(
+                                draft.wanted.subjects().getOrDefault(subject, SubjectSpec.MISSING), present(subject))
                         .flatMap(SubjectSpec::referenced)
                         .distinct()
                         .filter(surplus::contains)
@@ -61,7 +78,7 @@ final class SchemaPlanner {
     }
 
     private SubjectSpec present(String subject) {
-        return draft.present.subjects().getOrDefault(subject, MISSING);
+        return draft.present.subjects().getOrDefault(subject, SubjectSpec.MISSING);
     }
 
     private SortedMap<Integer, SchemaSource> versions(String subject) {
@@ -72,63 +89,36 @@ final class SchemaPlanner {
         });
     }
 
-    /** Plans a subject after those that it refers to. */
-    private void plan(String subject) {
-        SubjectSpec wanted = draft.wanted.subjects().get(subject);
-        if (wanted == null || !visited.add(subject)) {
-            return;
-        }
-        var id = new ResourceId(Section.SCHEMAS, subject);
-        wanted.referenced().forEach(this::plan);
-        SubjectSpec present = present(subject);
-        if (!wanted.compatibility().equals(present.compatibility())) {
+    private void planLevel(String subject, SubjectSpec wanted) {
+        if (!wanted.compatibility().equals(present(subject).compatibility())) {
             draft.add(
                     Change.Action.ALTER,
-                    id,
+                    new ResourceId(Section.SCHEMAS, subject),
                     wanted.compatibility()
                             .map(level -> "compatibility=" + AclText.word(level))
                             .orElse("compatibility unset"),
                     "",
                     new ChangeRequest.SetCompatibility(wanted.compatibility()));
         }
-        CompatibilityLevel level = wanted.compatibility()
-                .orElse(draft.cluster.defaultLevels().getOrDefault(subject, CompatibilityLevel.BACKWARD));
-        Map<SchemaSource, Integer> numbers = new HashMap<>();
-        present.versions().forEach(version -> numbers.put(version.source(), version.number()));
-        if (refusesOlderVersion(id, wanted.versions(), numbers)) {
-            return;
-        }
-        int last = present.lastNumber();
-        int number = 0;
-        for (SchemaVersion version : wanted.versions()) {
-            if (!numbers.containsKey(version.source())) {
-                last++;
-                numbers.put(version.source(), last);
-                register(id, last, version.source(), level);
-            }
-            number = numbers.getOrDefault(version.source(), last);
-            if (version.number() != Resources.UNSET && version.number() != number) {
-                draft.problem(
-                        id,
-                        "Version " + version.number() + " of the file is version " + number
-                                + " in this cluster. Correct it and the references to it, or copy the registry with 'millrace migrate'.");
-            }
-        }
-        if (number > 0 && number < versions(subject).lastKey()) {
+    }
+
+    private void warnOfNewerVersion(NumberedVersion last) {
+        int latest = versions(last.subject()).lastKey();
+        if (last.number() < latest) {
             draft.warn(
-                    id,
-                    "The last schema in the file is version " + number + ", but version "
-                            + versions(subject).lastKey() + " stays the latest.");
+                    new ResourceId(Section.SCHEMAS, last.subject()),
+                    "The last schema in the file is version " + last.number() + ", but version " + latest
+                            + " stays the latest.");
         }
     }
 
     /** A registry only appends, so an older schema that was deleted would come back as the latest. */
-    private boolean refusesOlderVersion(ResourceId id, List<SchemaVersion> wanted, Map<SchemaSource, Integer> numbers) {
+    private boolean refusesOlderVersion(String subject, List<NumberedVersion> wanted) {
         for (int i = 1; i < wanted.size(); i++) {
-            Integer later = numbers.get(wanted.get(i).source());
-            if (later != null && !numbers.containsKey(wanted.get(i - 1).source())) {
+            int later = wanted.get(i).number();
+            if (wanted.get(i - 1).isNew() && later <= present(subject).lastNumber()) {
                 draft.problem(
-                        id,
+                        new ResourceId(Section.SCHEMAS, subject),
                         "The cluster lacks entry " + i + " of 'versions', but has the next one as version " + later
                                 + ". Remove the entry if that version was deleted, or move it to the end to make it the latest.");
                 return true;
@@ -137,7 +127,36 @@ final class SchemaPlanner {
         return false;
     }
 
-    private void register(ResourceId id, int number, SchemaSource source, CompatibilityLevel level) {
+    /** A number that is no label means the cluster's version, which is probably another schema if the labels differ from the numbers. */
+    private void refuseAmbiguousReferences(NumberedVersion version, Map<String, List<NumberedVersion>> bySubject) {
+        for (SchemaReference reference : version.entry().source().references()) {
+            List<NumberedVersion> targets = bySubject.getOrDefault(reference.subject(), List.of());
+            if (targets.stream().anyMatch(NumberedVersion::isRenumbered)
+                    && targets.stream().noneMatch(target -> target.entry().number() == reference.version())) {
+                draft.problem(
+                        new ResourceId(Section.SCHEMAS, version.subject()),
+                        "It refers to version " + reference.version() + " of " + reference.subject()
+                                + ", whose versions have other numbers in this cluster than in the files. Give one of its entries 'version: "
+                                + reference.version() + "', or correct the reference.");
+            }
+        }
+    }
+
+    private void register(NumberedVersion version) {
+        var id = new ResourceId(Section.SCHEMAS, version.subject());
+        int number = version.number();
+        SchemaSource source = version.source();
+        CompatibilityLevel level = draft.wanted
+                .subjects()
+                .getOrDefault(id.name(), SubjectSpec.MISSING)
+                .compatibility()
+                .orElse(draft.cluster.defaultLevels().getOrDefault(id.name(), CompatibilityLevel.BACKWARD));
+        if (version.isRenumbered()) {
+            draft.warn(
+                    id,
+                    "Version " + version.entry().number() + " of the file becomes version " + number
+                            + " in this cluster. References in these files follow it. Clients and other files need the new number.");
+        }
         SortedMap<Integer, SchemaSource> versions = versions(id.name());
         try {
             var candidate =
@@ -182,7 +201,7 @@ final class SchemaPlanner {
 
     /** Deletes a subject after those that refer to it. */
     private void delete(String subject) {
-        if (visited.add(subject)) {
+        if (deleted.add(subject)) {
             surplus.stream()
                     .filter(other -> present(other).referenced().anyMatch(subject::equals))
                     .forEach(this::delete);

@@ -1,10 +1,12 @@
 package io.millrace.cli.apply.plan;
 
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
+import io.millrace.cli.group.QueueSetup;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -35,13 +37,22 @@ record TopicsPlanner(PlanDraft draft) {
         });
         for (String name : draft.surplus(Section.TOPICS, Resources::topics)) {
             if (!used.contains(name) && !ForeignTopics.contains(name)) {
-                draft.add(
-                        Change.Action.DELETE,
-                        new ResourceId(Section.TOPICS, name),
-                        "",
-                        "all its records",
-                        new ChangeRequest.DeleteTopic());
+                prune(new ResourceId(Section.TOPICS, name));
             }
+        }
+    }
+
+    private void prune(ResourceId id) {
+        Map<String, String> config =
+                Objects.requireNonNull(draft.present.topics().get(id.name())).config();
+        if (draft.cluster.hidesQueues() && Boolean.parseBoolean(config.get(QueueSetup.ENABLE))) {
+            draft.warn(
+                    id,
+                    "It stays, because it may have the dead letters of a queue that you cannot see. To prune it, you need"
+                            + " DescribeConfigs on the cluster and on all groups. If no queue uses it, run 'millrace topic delete "
+                            + id.name() + "'.");
+        } else {
+            draft.add(Change.Action.DELETE, id, "", "all its records", new ChangeRequest.DeleteTopic());
         }
     }
 

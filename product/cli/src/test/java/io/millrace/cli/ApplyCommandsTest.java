@@ -275,7 +275,7 @@ class ApplyCommandsTest {
         root.run("acl add --user ann --role owner --prefix i.");
         root.run("apply", file("queues: {i.q: , foreign: {deadLetters: dlq.i.shared}}"));
 
-        assertThat(ann.run("apply --prune --allow-removal", file("{prefixes: dlq.i., topics: {}}")))
+        assertThat(ann.run("apply --prune --allow-removal", file("{prefixes: dlq.i., topics: {}, schemas: {}}")))
                 .contains("topic dlq.i.q: It stays", "topic dlq.i.shared: It stays", "Nothing to change");
     }
 

@@ -36,7 +36,7 @@ public enum AclRole {
         };
     }
 
-    /** The resources whose names begin with a prefix. An owner also gets the topics that {@code queue create} chooses for dead letters. */
+    /** The resources whose names begin with a prefix. An owner also gets the topics that {@code queue create} chooses for dead letters, and their subjects. */
     public List<ResourcePattern> resources(String prefix) {
         String names = prefix.endsWith("*") ? prefix : prefix + '*';
         List<ResourcePattern> resources = new ArrayList<>(List.of(
@@ -46,6 +46,7 @@ public enum AclRole {
                 AclText.pattern(ResourceType.TOPIC, SubjectAcls.PREFIX + names)));
         if (this == OWNER) {
             resources.add(AclText.pattern(ResourceType.TOPIC, "dlq." + names));
+            resources.add(AclText.pattern(ResourceType.TOPIC, SubjectAcls.PREFIX + "dlq." + names));
         }
         return resources;
     }

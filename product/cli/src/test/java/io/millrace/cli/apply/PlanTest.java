@@ -251,6 +251,21 @@ class PlanTest {
     }
 
     @Test
+    void saysHowToCopyAHistoryThatIsIncompatible() {
+        String versions = "versions: [{type: avro, schema: '\"string\"'}, {type: avro, schema: '\"int\"'}]";
+        String strict = "schemas: {s: {compatibility: full, " + versions + "}}";
+        assertThat(new ModelCluster().plan(strict, false).problems())
+                .singleElement()
+                .asString()
+                .endsWith("apply the subject once with 'compatibility: none'.");
+
+        Plan second = ModelCluster.of(strict.replace("full", "none")).plan(strict, false);
+
+        assertThat(second.problems()).isEmpty();
+        assertThat(second.changes()).hasSize(1);
+    }
+
+    @Test
     void deletesSubjectsBeforeTopics() {
         ModelCluster cluster = ModelCluster.of("{topics: {t: }, schemas: {s: {type: avro, schema: '\"int\"'}}}");
 

@@ -171,10 +171,13 @@ final class SchemaPlanner {
             }
             List<String> reasons = FileCompatibility.problems(candidate, earlier, level);
             if (!reasons.isEmpty()) {
+                String advice = present(id.name()).versions().isEmpty()
+                        ? " If these versions come from another cluster, apply the subject once with 'compatibility: none'."
+                        : "";
                 draft.problem(
                         id,
                         "The new version " + number + " is incompatible at the level " + AclText.word(level) + ". "
-                                + reasons.getFirst());
+                                + reasons.getFirst() + advice);
             }
         } catch (InvalidSchemaException e) {
             draft.problem(id, "The new version " + number + " is invalid. " + e.getMessage());

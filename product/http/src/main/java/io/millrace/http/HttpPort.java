@@ -193,6 +193,9 @@ public final class HttpPort implements AutoCloseable {
     public synchronized void close() {
         if (eventLoop != null) {
             var _ = channels.close();
+            // TLS delays that close while the socket is full, and an event loop that stops cancels its timeout.
+            channels.forEach(channel ->
+                    channel.eventLoop().execute(() -> channel.unsafe().close(channel.voidPromise())));
             var _ = eventLoop.shutdownGracefully(0, 1, TimeUnit.SECONDS).awaitUninterruptibly();
             eventLoop = null;
         }

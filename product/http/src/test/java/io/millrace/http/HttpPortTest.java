@@ -151,7 +151,30 @@ class HttpPortTest {
     @Test
     void closesItsSocketsWhileTheEventLoopIsBusy() throws Exception {
         RawHttpClient client = open(PATIENT).get("/later");
-        EventLoop loop = (EventLoop) calls.take().eventLoop();
+        closeWhileEventLoopIsBusy(calls.take());
+
+        assertThatThrownBy(this::connect).isInstanceOf(IOException.class);
+        assertThat(client.rest()).isEmpty();
+    }
+
+    @Test
+    void closesTlsConnectionOfSlowReaderWhileTheEventLoopIsBusy(@TempDir Path folder) throws Exception {
+        Path store = ClusterIssuedCertificate.of(folder, ClusterIssuedCertificate.authority(), List.of("host"));
+        listen(PATIENT, new ListenerTls("SSL", Map.of("ssl.keystore.location", store.toString())));
+        later.complete(new HttpAnswer(200, TEXT, this::endless));
+        try (RawHttpClient client = connectWithTls(folder)) {
+            client.get("/later").head();
+            HttpCall call = calls.take();
+            assertStalls();
+
+            closeWhileEventLoopIsBusy(call);
+
+            assertThat(call.ended()).isDone();
+        }
+    }
+
+    private void closeWhileEventLoopIsBusy(HttpCall call) throws Exception {
+        EventLoop loop = (EventLoop) call.eventLoop();
         var busy = new CompletableFuture<Void>();
         loop.execute(() -> {
             busy.complete(null);
@@ -160,11 +183,7 @@ class HttpPortTest {
             }
         });
         busy.join();
-
         opened.getFirst().close();
-
-        assertThatThrownBy(this::connect).isInstanceOf(IOException.class);
-        assertThat(client.rest()).isEmpty();
     }
 
     @Test
@@ -421,8 +440,8 @@ class HttpPortTest {
     }
 
     private CompletableFuture<byte[]> endless() {
-        moved.addAndGet(MB);
-        return completedFuture(new byte[MB]);
+        moved.addAndGet(HttpLimits.PIECE_BYTES);
+        return completedFuture(new byte[HttpLimits.PIECE_BYTES]);
     }
 
     private void assertStalls() {
@@ -555,7 +574,7 @@ class HttpPortTest {
         assertThat(certificateAfterRequests(folder)).contains("DNSName: renewed");
     }
 
-    private String certificateAfterRequests(Path folder) throws IOException {
+    private RawHttpClient connectWithTls(Path folder) throws IOException {
         var trust = new DefaultSslEngineFactory();
         trust.configure(Map.of(
                 "ssl.protocol",
@@ -568,13 +587,19 @@ class HttpPortTest {
                 "PEM",
                 "ssl.truststore.location",
                 folder.resolve("ca.pem").toString()));
-        SSLSocket socket = (SSLSocket) trust.sslContext().getSocketFactory().createSocket();
-        try (RawHttpClient client = new RawHttpClient(socket, address)) {
+        return new RawHttpClient(trust.sslContext().getSocketFactory().createSocket(), address);
+    }
+
+    private String certificateAfterRequests(Path folder) throws IOException {
+        try (RawHttpClient client = connectWithTls(folder)) {
             String body = "a".repeat(MB);
             client.startPost("/whole", MB).send(body + "GET /say/b HTTP/1.0||");
             assertThat(client.response()).isEqualTo("200 " + body);
             assertThat(client.rest()).endsWith("||b\n");
-            return socket.getSession().getPeerCertificates()[0].toString();
+            return ((SSLSocket) client.socket)
+                    .getSession()
+                    .getPeerCertificates()[0]
+                    .toString();
         }
     }
 }

@@ -14,6 +14,7 @@ import io.millrace.network.frame.FrameMemory;
 import io.millrace.network.frame.FrameReader;
 import io.millrace.network.frame.NetworkTraffic;
 import io.millrace.network.frame.ResponseMemory;
+import io.millrace.network.frame.TlsHandler;
 import io.millrace.network.stats.CloseReason;
 import io.millrace.network.stats.ListenerStats;
 import io.millrace.protocol.state.BudgetUsage;
@@ -439,7 +440,10 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
             channel.closeFuture().awaitUninterruptibly(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
         closed = true;
-        forEachConnection(Connection::close);
+        connections.forEach((channel, connection) -> channel.eventLoop().execute(() -> {
+            connection.close();
+            TlsHandler.closeAtOnce(channel);
+        }));
         eventLoops.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.network;
 
 import io.millrace.network.frame.FrameReader;
+import io.millrace.network.frame.TlsHandler;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -57,7 +58,7 @@ public final class TlsInput extends ChannelDuplexHandler {
                     "Closed a connection from {}: {}",
                     context.channel().remoteAddress(),
                     "it does not read what TLS sends");
-            context.channel().unsafe().closeForcibly();
+            TlsHandler.closeAtOnce(context.channel());
             return;
         }
         context.fireChannelReadComplete();

@@ -14,6 +14,8 @@ import io.millrace.security.ClusterKey;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.security.tls.ListenerTls;
 import io.millrace.system.BlockingPool;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.internal.ThreadExecutorMap;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -27,15 +29,18 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.apache.kafka.common.message.HeartbeatRequestData;
 import org.apache.kafka.common.message.HeartbeatResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -46,6 +51,9 @@ import org.junit.jupiter.api.io.TempDir;
 class TlsListenerTest {
     /** First bytes of a broker's request to join the cluster. */
     private static final long JOIN_MAGIC = 0x4d525045_6a6f6931L;
+
+    /** More than the buffers of two sockets hold. */
+    private static final int FLOOD_BYTES = 8 << 20;
 
     private static final NetworkConfig TLS_BETWEEN_BROKERS =
             new NetworkConfig(1, 1 << 20, 1 << 20, NetworkConfig.DEFAULTS.connections(), -1, -1, false);
@@ -61,6 +69,7 @@ class TlsListenerTest {
             TLS_BETWEEN_BROKERS,
             (magic, socket) -> accepted.add(socket),
             new BlockingPool("request", BlockingPool.MANY_TASKS));
+    private final CompletableFuture<EventExecutor> clientLoop = new CompletableFuture<>();
     private InetSocketAddress address = new InetSocketAddress(0);
 
     @BeforeAll
@@ -87,21 +96,28 @@ class TlsListenerTest {
     }
 
     private CompletableFuture<HeartbeatResponseData> heartbeat(BrokerTls tls, int generationId) {
+        return send(client(tls), new HeartbeatRequestData().setGenerationId(generationId));
+    }
+
+    private BrokerConnections client(BrokerTls tls) {
         BrokerConnections client = new BrokerConnections(
                 0,
                 broker -> Optional.of(address),
                 _ -> false,
-                new BrokerConnections.Encryption(tls, _ -> true),
+                new BrokerConnections.Encryption(tls, _ -> {
+                    clientLoop.complete(ThreadExecutorMap.currentExecutor());
+                    return true;
+                }),
                 null,
                 TimeUnit.SECONDS.toMillis(20),
                 1);
         connections.add(client);
-        return client.send(
-                1,
-                ApiKeys.HEARTBEAT,
-                (short) 4,
-                new HeartbeatRequestData().setGenerationId(generationId),
-                new HeartbeatResponseData());
+        return client;
+    }
+
+    private static CompletableFuture<HeartbeatResponseData> send(
+            BrokerConnections client, HeartbeatRequestData request) {
+        return client.send(1, ApiKeys.HEARTBEAT, (short) 4, request, new HeartbeatResponseData());
     }
 
     @Test
@@ -121,14 +137,74 @@ class TlsListenerTest {
     @Test
     void handsOverConnectionOfAuthenticatedBroker() throws Exception {
         try (Socket socket = new TlsPeerSockets(member, false).get()) {
-            socket.connect(address, 20_000);
-            new DataOutputStream(socket.getOutputStream()).writeLong(JOIN_MAGIC);
-            Socket received = accepted.poll(60, TimeUnit.SECONDS);
-            assertThat(received).isNotNull();
+            Socket received = handOver(socket);
             assertThat(new DataInputStream(received.getInputStream()).readLong())
                     .isEqualTo(JOIN_MAGIC);
             received.getOutputStream().write("welcome".getBytes(StandardCharsets.US_ASCII));
             assertThat(socket.getInputStream().readNBytes(7)).asString().isEqualTo("welcome");
+        }
+    }
+
+    @Test
+    void stoppingServerClosesConnectionWhosePeerDoesNotRead() throws Exception {
+        try (Socket socket = new TlsPeerSockets(member, false).get()) {
+            ChannelSocket received = handOver(socket);
+            EventExecutor loop = eventLoopOf(received);
+            received.send(new byte[FLOOD_BYTES], () -> {});
+            keepBusyUntilShutdown(loop);
+
+            server.close(0);
+
+            assertThat(received.isClosed()).isTrue();
+        }
+    }
+
+    @Test
+    void stoppingClientClosesConnectionWhosePeerDoesNotRead() throws Exception {
+        BrokerConnections client = client(member);
+        send(client, new HeartbeatRequestData()).get(60, TimeUnit.SECONDS);
+        var resume = new CompletableFuture<Void>();
+        try (Socket socket = new TlsPeerSockets(member, false).get()) {
+            var paused = new CompletableFuture<Void>();
+            eventLoopOf(handOver(socket)).execute(() -> {
+                paused.complete(null);
+                resume.join();
+            });
+            paused.get(60, TimeUnit.SECONDS);
+            var large = new HeartbeatRequestData();
+            large.unknownTaggedFields().add(new RawTaggedField(0, new byte[FLOOD_BYTES]));
+            var response = send(client, large);
+            keepBusyUntilShutdown(clientLoop.join());
+
+            client.close();
+
+            assertThat(response).isCompletedExceptionally();
+        } finally {
+            resume.complete(null);
+        }
+    }
+
+    private ChannelSocket handOver(Socket socket) throws Exception {
+        socket.connect(address, 60_000);
+        new DataOutputStream(socket.getOutputStream()).writeLong(JOIN_MAGIC);
+        return (ChannelSocket) Objects.requireNonNull(accepted.poll(60, TimeUnit.SECONDS));
+    }
+
+    private static EventExecutor eventLoopOf(ChannelSocket socket) throws Exception {
+        var loop = new CompletableFuture<EventExecutor>();
+        socket.send(new byte[1], () -> loop.complete(ThreadExecutorMap.currentExecutor()));
+        return loop.get(60, TimeUnit.SECONDS);
+    }
+
+    /** Netty closes the remaining channels only if the shutdown begins while the event loop runs no tasks. */
+    private static void keepBusyUntilShutdown(EventExecutor loop) throws Exception {
+        loop.submit(() -> repeatUntilShutdown(loop)).get(60, TimeUnit.SECONDS);
+    }
+
+    private static void repeatUntilShutdown(EventExecutor loop) {
+        if (!loop.isShuttingDown()) {
+            LockSupport.parkNanos(1_000_000);
+            loop.execute(() -> repeatUntilShutdown(loop));
         }
     }
 

@@ -3,6 +3,7 @@ package io.millrace.network.frame;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.ssl.SslHandler;
 import java.util.concurrent.Executor;
@@ -26,6 +27,14 @@ public final class TlsHandler extends SslHandler {
     /** @param handshakes runs the costly steps of the handshake */
     public TlsHandler(SSLEngine engine, Executor handshakes) {
         super(engine, handshakes);
+    }
+
+    /**
+     * Closes a channel, with or without TLS, and releases its buffers. Called on its event loop. {@link Channel#close} first waits until TLS
+     * has sent close_notify, which a full socket or a step of the handshake delays. An event loop that stops cancels the timeout of that wait.
+     */
+    public static void closeAtOnce(Channel channel) {
+        channel.unsafe().close(channel.voidPromise());
     }
 
     @Override

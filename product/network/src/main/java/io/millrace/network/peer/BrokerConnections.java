@@ -1,6 +1,7 @@
 package io.millrace.network.peer;
 
 import io.millrace.network.frame.FrameAllocator;
+import io.millrace.network.frame.TlsHandler;
 import io.millrace.network.peer.BrokerConnection.ResponseDecoder;
 import io.millrace.network.peer.BrokerConnection.ResponseFuture;
 import io.millrace.network.peer.RequestKind.Sender;
@@ -363,10 +364,17 @@ public final class BrokerConnections implements LeaderEndpoints, BrokerRequests,
         if (group != null) {
             destinations.values().forEach(broker -> broker.loop.execute(broker::stop));
             // An event loop that stops does not close the channels that its last tasks open.
-            group.forEach(loop -> loop.execute(() -> {
-                var _ = channels.close(channel -> channel.eventLoop().inEventLoop());
-            }));
+            group.forEach(loop -> loop.execute(this::closeChannelsOfThisLoop));
             group.shutdownGracefully(0, SHUTDOWN_MS_MAX, TimeUnit.MILLISECONDS).awaitUninterruptibly();
+        }
+    }
+
+    private void closeChannelsOfThisLoop() {
+        for (Channel channel : channels) {
+            if (channel.eventLoop().inEventLoop()) {
+                var _ = channel.close();
+                TlsHandler.closeAtOnce(channel);
+            }
         }
     }
 }

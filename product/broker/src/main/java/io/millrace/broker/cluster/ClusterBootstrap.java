@@ -136,6 +136,23 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         UpgradableMetadataLog.markRemoved(settings.metaDirectory(), next);
     }
 
+    /**
+     * Checks that this data directory is no copy of a running broker's. Until then, the quorum must not connect to other brokers: a recent
+     * copy has all entries, so they would elect it. A copy of a stopped broker lacks the entries of the original's next start.
+     */
+    void requireOriginal(NodeIdentity identity, RatisMetadataLog quorum) throws IOException {
+        if (CleanShutdownFile.read(settings.metaDirectory())
+                .map(CleanShutdownFile::clean)
+                .orElse(true)) {
+            return;
+        }
+        requireOnlyOwner(identity, address);
+        @Nullable ClusterMember member = quorum.image().members().get(identity.brokerId());
+        if (member != null && !member.address().equals(address)) {
+            requireOnlyOwner(identity, member.address());
+        }
+    }
+
     /** Checks that this broker does not run at an address in another process, with the original of this data directory. */
     private void requireOnlyOwner(NodeIdentity identity, String at) throws IOException {
         if (router.otherProcessAt(at)

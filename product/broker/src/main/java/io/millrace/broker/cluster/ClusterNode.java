@@ -20,12 +20,14 @@ import io.millrace.metadata.witness.MetadataWitness;
 import io.millrace.security.BrokerKey;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.kafka.common.Uuid;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -128,12 +130,25 @@ public final class ClusterNode implements AutoCloseable {
             throws IOException {
         router.claim(identity.directoryId());
         MetadataWitness witness = MetadataWitness.of(settings.metaDirectory(), identity);
-        UpgradableMetadataLog metadata =
-                MetadataDamage.openMember(quorumSettings(settings, identity, router, bootstrap.address()), witness);
+        CompletableFuture<Void> isOriginal = new CompletableFuture<>();
+        Supplier<Socket> sockets = () -> {
+            isOriginal.join();
+            return router.memberSockets().get();
+        };
+        UpgradableMetadataLog metadata;
+        try {
+            metadata = MetadataDamage.openMember(
+                    quorumSettings(settings, identity, router, sockets, bootstrap.address()), witness);
+        } catch (IOException | RuntimeException e) {
+            isOriginal.completeExceptionally(e);
+            throw e;
+        }
         metadata.subscribe(witness);
         agreeOnKey(router, metadata);
         MemberMode member = new MemberMode(settings, identity, metadata);
         try {
+            bootstrap.requireOriginal(identity, member.metadataQuorum());
+            isOriginal.complete(null);
             check.run(identity.brokerId(), metadata.image());
             bootstrap.catchUp(identity, member.metadataQuorum());
             check.run(identity.brokerId(), metadata.image());
@@ -142,6 +157,7 @@ public final class ClusterNode implements AutoCloseable {
             member.awaitAgreedTime();
             return new ClusterNode(settings, router, identity, metadata, witness, member);
         } catch (IOException | RuntimeException e) {
+            isOriginal.completeExceptionally(e);
             member.close();
             metadata.close();
             throw e;
@@ -156,13 +172,17 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private static RatisSettings quorumSettings(
-            NodeSettings settings, NodeIdentity identity, PeerConnectionRouter router, String address) {
+            NodeSettings settings,
+            NodeIdentity identity,
+            PeerConnectionRouter router,
+            Supplier<Socket> sockets,
+            String address) {
         PeerSettings peers = new PeerSettings(
                 identity.clusterId(),
                 RatisSettings.peerId(identity),
                 new InetSocketAddress(0),
                 settings.quorum().call(),
-                router.memberSockets(),
+                sockets,
                 router::quorumSocket,
                 (from, to) -> true);
         return new RatisSettings(
@@ -245,7 +265,7 @@ public final class ClusterNode implements AutoCloseable {
         if (!(mode instanceof MemberMode)) {
             // Without this file, the start after a crash would take the broker for a new member whose data is lost.
             new CleanShutdownFile(incarnation, PreviousRun.bootId(), false).write(settings.metaDirectory());
-            metadata.upgradeToCluster(quorumSettings(settings, identity, router, address));
+            metadata.upgradeToCluster(quorumSettings(settings, identity, router, router.memberSockets(), address));
             mode = new MemberMode(settings, identity, metadata);
         }
         if (mode instanceof MemberMode member) {

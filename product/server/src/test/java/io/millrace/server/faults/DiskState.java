@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -34,7 +35,8 @@ record DiskState(SortedMap<String, ByteBuffer> files) {
     static DiskState of(Path root) {
         return await().pollDelay(Duration.ZERO)
                 .atMost(Ledger.TIMEOUT)
-                .ignoreExceptions()
+                .ignoreExceptionsMatching(
+                        e -> e instanceof NoSuchFileException || e.getCause() instanceof NoSuchFileException)
                 .until(() -> Optional.of(read(root)).filter(read(root)::equals), Optional::isPresent)
                 .orElseThrow();
     }

@@ -6,12 +6,14 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.controller.QuorumState;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -128,7 +130,9 @@ class IdentityFaultsTest {
     }
 
     private int controller() throws Exception {
-        return cluster.broker(0).quorum().get().leaderId();
+        return await().pollDelay(Duration.ZERO)
+                .atMost(Ledger.TIMEOUT)
+                .until(() -> cluster.broker(0).quorum().get().leaderId(), id -> id != QuorumState.NO_LEADER);
     }
 
     private void check(Fault fault, int id) throws Exception {
@@ -155,9 +159,10 @@ class IdentityFaultsTest {
                 cluster.start(id);
             }
             case OF_ANOTHER_CLUSTER -> startWithDirectoryOfAnotherCluster(id);
-            case COPY_ELSEWHERE -> assertCopyIsRefused(copyOf(id), Map.of());
+            case COPY_ELSEWHERE -> assertCopyOfRunningBrokerIsRefused(id, Map.of());
             case COPY_WITH_THE_SAME_ADVERTISED_ADDRESS ->
-                assertCopyIsRefused(copyOf(id), Map.of("advertised.listeners", "PLAINTEXT://" + addresses.get(id)));
+                assertCopyOfRunningBrokerIsRefused(
+                        id, Map.of("advertised.listeners", "PLAINTEXT://" + addresses.get(id)));
             case OLDER_COPY_WHILE_THE_BROKER_IS_DOWN -> startOlderCopyWhileDown(id);
             case EXCHANGED -> {
                 exchange(id, (id + 1) % 3);
@@ -223,6 +228,28 @@ class IdentityFaultsTest {
 
     private static BrokerRegistration registration(BrokerServer broker, int id) {
         return Objects.requireNonNull(broker.image().brokers().get(id));
+    }
+
+    /** A copy that had won an election would have stored a new term. */
+    private void assertCopyOfRunningBrokerIsRefused(int id, Map<String, String> options) throws IOException {
+        Path copy = copyOf(id);
+        String term = storedTerm(copy);
+
+        assertCopyIsRefused(copy, options);
+
+        assertThat(storedTerm(copy)).isEqualTo(term);
+    }
+
+    private static String storedTerm(Path data) throws IOException {
+        try (Stream<Path> files = Files.walk(data)) {
+            return Files.readAllLines(files.filter(file -> file.endsWith("raft-meta"))
+                            .findAny()
+                            .orElseThrow())
+                    .stream()
+                    .filter(line -> line.startsWith("term="))
+                    .findAny()
+                    .orElseThrow();
+        }
     }
 
     private void assertCopyIsRefused(Path copy, Map<String, String> options) {

@@ -18,6 +18,7 @@ import io.millrace.cli.apply.plan.Resources.SubjectSpec;
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.apply.plan.SettingDiff;
+import io.millrace.formats.schema.SchemaReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -116,12 +117,7 @@ final class ModelCluster {
             case ChangeRequest.SetCompatibility(var level) ->
                 resources.subjects().put(name, new SubjectSpec(level, subject.versions(), subject.lastNumber()));
             case ChangeRequest.RegisterSchema(var source) -> {
-                source.references()
-                        .forEach(reference -> assertThat(Objects.requireNonNull(
-                                                resources.subjects().get(reference.subject()))
-                                        .versions())
-                                .extracting(SchemaVersion::number)
-                                .contains(reference.version()));
+                source.references().forEach(this::assertExists);
                 List<SchemaVersion> versions = new ArrayList<>(subject.versions());
                 versions.add(new SchemaVersion(subject.lastNumber() + 1, source));
                 resources
@@ -140,6 +136,11 @@ final class ModelCluster {
             }
             case ChangeRequest.DeleteConnector _ -> resources.connectors().remove(name);
         }
+    }
+
+    private void assertExists(SchemaReference reference) {
+        SubjectSpec subject = Objects.requireNonNull(resources.subjects().get(reference.subject()));
+        assertThat(subject.versions()).extracting(SchemaVersion::number).contains(reference.version());
     }
 
     private static <V> Map<String, V> changed(Map<String, V> old, SettingDiff<V> diff) {

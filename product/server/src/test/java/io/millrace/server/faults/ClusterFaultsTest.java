@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of three in which one broker has damaged or older files loses nothing, and becomes whole again. */
@@ -159,13 +158,11 @@ class ClusterFaultsTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "faults", matches = ".*")
     void healsAMissingMetadataDirectory() throws Exception {
         check(stopped.without("0/meta/"));
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "faults", matches = ".*")
     void adoptsFromReturningBrokersWhatARecoveredOneLacks() throws Exception {
         stopped.with("0/", older).writeTo(root);
         QuorumRecovery.plan(root.resolve("0/meta")).recover();

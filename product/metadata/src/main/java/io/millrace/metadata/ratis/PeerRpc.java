@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.election.ElectionTimeouts;
+import io.millrace.metadata.ratis.election.FirstElection;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -40,6 +41,7 @@ final class PeerRpc implements RaftServerRpc {
     private final PeerNetwork network;
     private final Duration timeout;
     private final ElectionTimeouts timeouts;
+    private final FirstElection firstElection;
     private final DurableFileNames names;
     private final Runnable onConfiguration;
     private final RaftServer server;
@@ -49,6 +51,7 @@ final class PeerRpc implements RaftServerRpc {
         network = dependencies.network();
         timeout = dependencies.timeout();
         timeouts = dependencies.timeouts();
+        firstElection = dependencies.firstElection();
         names = dependencies.names();
         onConfiguration = dependencies.onConfiguration();
         appenders = dependencies.appenders();
@@ -89,7 +92,7 @@ final class PeerRpc implements RaftServerRpc {
         RaftRpcRequestProto header = request.getServerRequest();
         PeerRequestType type = PeerRequestType.REQUEST_VOTE;
         if (request.getPreVote()) {
-            return RequestVoteReplyProto.parseFrom(call(header, type, request, timeout));
+            return withFirstTerm(RequestVoteReplyProto.parseFrom(call(header, type, request, timeout)), request);
         }
         long start = System.nanoTime();
         Runnable measure = () -> timeouts.answered(request.getCandidateTerm(), start, System.nanoTime());
@@ -101,6 +104,17 @@ final class PeerRpc implements RaftServerRpc {
         CompletableFuture<byte[]> reply = send(header, type, request, timeout.multipliedBy(VOTE_TIMEOUT_FACTOR));
         var _ = reply.thenRun(measure);
         return RequestVoteReplyProto.parseFrom(await(header, type, reply));
+    }
+
+    /**
+     * Ratis takes a higher term only from a peer, and then stands again after a timeout. Only a granted pre-vote gets it: a voter
+     * that merely has not heard from the leader yet would otherwise depose it.
+     */
+    private RequestVoteReplyProto withFirstTerm(RequestVoteReplyProto preVote, RequestVoteRequestProto request) {
+        long term = Math.max(preVote.getTerm(), firstElection.termFrom(request.getCandidateTerm()));
+        return preVote.getServerReply().getSuccess()
+                ? preVote.toBuilder().setTerm(term).build()
+                : preVote;
     }
 
     @Override

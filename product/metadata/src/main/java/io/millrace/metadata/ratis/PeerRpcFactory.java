@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.election.ElectionTimeouts;
+import io.millrace.metadata.ratis.election.FirstElection;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import java.time.Duration;
@@ -22,6 +23,7 @@ record PeerRpcFactory(Dependencies dependencies) implements ServerFactory {
             PeerNetwork network,
             Duration timeout,
             ElectionTimeouts timeouts,
+            FirstElection firstElection,
             LogAppenders appenders,
             DurableFileNames names,
             ListenerSupport listeners,

@@ -348,9 +348,12 @@ final class QuorumPeer implements Closeable {
                     .max(role.get().confirmedBy(peer));
         }
 
+        /** Once a leader has accepted this broker, it is the peer that has the wrong history, and that leader will tell it so. */
         @Override
         public void rejectedBy(String peer, HandshakeRejection rejection) {
-            if (rejection.kind() == HandshakeRejection.Kind.OUTDATED) {
+            Optional<String> leader = role.get().raft().flatMap(RaftNode::leader);
+            if (rejection.kind() == HandshakeRejection.Kind.OUTDATED
+                    && leader.orElse(peer).equals(peer)) {
                 listener.failed(new CorruptMetadataException(rejection.message()));
             }
         }

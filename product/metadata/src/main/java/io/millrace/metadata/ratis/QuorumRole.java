@@ -2,6 +2,7 @@ package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.election.EarlyElection;
 import io.millrace.metadata.ratis.election.ElectionTimeouts;
+import io.millrace.metadata.ratis.election.FirstElection;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.LeftGroupFile;
@@ -19,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +50,7 @@ final class QuorumRole implements Closeable {
     private final MetadataObserver observer;
     private final ElectionTimeouts timeouts;
     private final EarlyElection earlyElection;
+    private final FirstElection firstElection = new FirstElection(InstantSource.system());
     private final Executor changes = new BlockingPool("metadata-role", 1);
     private final AtomicBoolean changing = new AtomicBoolean();
 
@@ -197,7 +200,8 @@ final class QuorumRole implements Closeable {
         SnapshotFiles.requireSupportedFeatureLevel(RatisProperties.snapshots(group));
         ListenerSupport listeners = new ListenerSupport(
                 settings.metaDirectory(), group, () -> applied.get().hasObservers(), mayListen);
-        RaftNode node = new RaftNode(settings, network, listeners, listener, flusher, timeouts, witness);
+        RaftNode.Elections elections = new RaftNode.Elections(timeouts, firstElection);
+        RaftNode node = new RaftNode(settings, network, listeners, listener, flusher, elections, witness);
         CompletableFuture<Void> start = new CompletableFuture<>();
         raftStart = start;
         try {
@@ -240,6 +244,9 @@ final class QuorumRole implements Closeable {
 
     /** Starts a change that is due, on another thread. */
     void tick(QuorumView view) {
+        if (view.leader().isPresent()) {
+            firstElection.leaderSeen();
+        }
         boolean isDue = hasRaftEnded()
                 || mustObserve()
                 || mustStopObserving()

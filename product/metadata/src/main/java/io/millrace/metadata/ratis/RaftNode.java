@@ -1,6 +1,7 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.ratis.election.ElectionTimeouts;
+import io.millrace.metadata.ratis.election.FirstElection;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.observer.CommittedEntry;
 import io.millrace.metadata.ratis.observer.MetadataFeed;
@@ -79,6 +80,9 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
 
     private long heartbeatAtNanos = System.nanoTime();
 
+    /** The decisions about elections that outlast a run of Ratis. */
+    record Elections(ElectionTimeouts timeouts, FirstElection first) {}
+
     /**
      * Opens the files of the group. If there are none, the broker waits until the group adds it as a member.
      *
@@ -90,11 +94,11 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
             ListenerSupport listeners,
             AppliedStateListener listener,
             DurableFileNames.Flusher flusher,
-            ElectionTimeouts timeouts,
+            Elections elections,
             VoterWitness witness)
             throws IOException {
         self = RaftPeerId.valueOf(settings.self());
-        this.timeouts = timeouts;
+        timeouts = elections.timeouts();
         timeoutFactor = timeouts.factor();
         timing = settings.timing().multipliedBy(timeoutFactor);
         toleratedSilence = settings.timing().toleratedSilence();
@@ -104,7 +108,14 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
                 new DurableFileNames(RatisProperties.group(settings.metaDirectory(), cluster), flusher);
         machine = new MetadataStateMachine(listener, names, this::membersChanged, witness);
         PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(
-                network, timing.call(), timeouts, appenders, names, listeners, this::configurationSet);
+                network,
+                timing.call(),
+                timeouts,
+                elections.first(),
+                appenders,
+                names,
+                listeners,
+                this::configurationSet);
         server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(

@@ -1,54 +1,94 @@
 package io.millrace.metadata.ratis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.ratis.peer.PeerPosition;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+/** An older copy of a broker and a lagging broker elect a leader, and then the third broker returns with the earlier history. */
 @Timeout(300)
 @Tag("system")
 class DivergedQuorumTest {
-    @Test
-    void failsWhenALeaderElectedByAnOlderCopyContradictsCommittedEntries(@TempDir Path directory) throws Exception {
+    private static final int INTACT = 0;
+    private static final int RESTORED = 1;
+    private static final int LAGGING = 2;
+    private static final int LOST_IDS = 60;
+
+    /** With one election, both histories would count on to the same term. With three, the earlier one would be ahead. */
+    @ParameterizedTest(name = "{0} elections in the earlier history, restored broker leads the later one: {1}")
+    @CsvSource({"0,true", "0,false", "1,true", "3,true", "3,false"})
+    void majorityContinuesAndTheBrokerWithTheEarlierHistoryFails(
+            int elections, boolean restoredLeads, @TempDir Path directory) throws Exception {
         try (TestQuorum group = new TestQuorum(directory)) {
             RatisMetadataLog intact = group.createCluster(FeatureLevel.LATEST);
-            group.join(1, 2);
-            group.awaitSameImage();
-            group.kill(2);
+            group.join(RESTORED, LAGGING);
             Path older = directory.resolve("older");
-            TestQuorum.copy(group.metaDirectory(1), older);
-            for (int i = 0; i < 40; i++) {
-                group.allocate(0);
-            }
-            group.isolate(0);
-            group.kill(1);
-            group.useDirectory(1, older);
-            group.restart(1);
-            group.restart(2);
-            assertThat(group.allocate(1)).isZero();
-            // A pause of the machine may have caused elections in the first history.
-            while (term(group, 1) <= term(group, 0)) {
-                for (int broker = 1; broker <= 2; broker++) {
-                    group.kill(broker);
-                    group.restart(broker);
-                }
-                group.allocate(1);
-            }
+            copyAndKillTheLaggingBroker(group, older, restoredLeads);
+            writeEarlierHistory(group, elections);
 
+            group.isolate(INTACT);
+            group.kill(RESTORED);
+            group.useDirectory(RESTORED, older);
+            group.restart(RESTORED);
+            group.restart(LAGGING);
+            assertThat(group.allocate(RESTORED)).isEqualTo(1);
             group.heal();
 
             assertThat(intact.failure().get(60, TimeUnit.SECONDS))
                     .hasStackTraceContaining("The cluster has lost metadata that this broker has");
-            assertThat(intact.image().nextProducerId()).isEqualTo(40);
+            assertThat(intact.image().nextProducerId()).isEqualTo(1 + LOST_IDS);
+            assertThat(group.allocate(RESTORED)).isEqualTo(2);
+            assertThat(group.allocate(LAGGING)).isEqualTo(3);
         }
     }
 
-    private static long term(TestQuorum group, int broker) {
-        return group.division(broker).getInfo().getCurrentTerm();
+    /** Only the broker that is going to lead has the first producer id. */
+    private static void copyAndKillTheLaggingBroker(TestQuorum group, Path older, boolean restoredLeads)
+            throws Exception {
+        group.awaitSameImage();
+        if (restoredLeads) {
+            group.kill(LAGGING);
+            group.allocate(RESTORED);
+            TestQuorum.copy(group.metaDirectory(RESTORED), older);
+        } else {
+            TestQuorum.copy(group.metaDirectory(RESTORED), older);
+            group.allocate(LAGGING);
+            group.kill(LAGGING);
+        }
+    }
+
+    /** Returns when the intact broker knows that the other one has confirmed all of it. */
+    private static void writeEarlierHistory(TestQuorum group, int elections) throws Exception {
+        long lastTerm = group.log(INTACT).node().view().term() + elections;
+        while (group.log(INTACT).node().view().term() < lastTerm) {
+            RatisMetadataLog leader = group.log(group.leader());
+            group.isolate(RESTORED);
+            await("no leader").until(() -> !leader.membership().isLeader());
+            group.heal();
+            var _ = group.leader();
+        }
+        for (int i = 0; i < LOST_IDS; i++) {
+            group.allocate(INTACT);
+        }
+        long end = group.raft(INTACT).orElseThrow().applied().index();
+        await("a heartbeat entry").until(() -> confirmed(group).index() >= end);
+    }
+
+    private static PeerPosition confirmed(TestQuorum group) throws IOException {
+        return group.raft(INTACT)
+                .orElseThrow()
+                .applied()
+                .state()
+                .positions()
+                .getOrDefault(group.peer(RESTORED), PeerPosition.NONE);
     }
 }

@@ -1,4 +1,4 @@
-/** Decisions about elections: when to start one early, longer timeouts, and the warning that there is no controller. */
+/** Decisions about elections: when to start one early, the term of the first, longer timeouts, and the warning that there is no controller. */
 @NullMarked
 package io.millrace.metadata.ratis.election;
 

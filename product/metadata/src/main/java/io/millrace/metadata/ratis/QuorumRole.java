@@ -148,7 +148,13 @@ final class QuorumRole implements Closeable {
                 // the term may have changed since the check for the leader
                 .map(position -> new PeerPosition(0, position.index()))
                 .orElse(PeerPosition.NONE)
-                .max(loggedPositions.getOrDefault(peer, PeerPosition.NONE));
+                .max(loggedPosition(peer));
+    }
+
+    /** Once a later term is applied, the entry with that position has been applied too, or another history has replaced it. */
+    private PeerPosition loggedPosition(String peer) {
+        PeerPosition logged = loggedPositions.getOrDefault(peer, PeerPosition.NONE);
+        return applied.get().term() > logged.term() ? PeerPosition.NONE : logged;
     }
 
     /** As {@link #position}, but waits while Ratis starts: it may call peers before its position is known here. */

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +22,9 @@ class DivergedQuorumTest {
     private static final int INTACT = 0;
     private static final int RESTORED = 1;
     private static final int LAGGING = 2;
-    private static final int LOST_IDS = 60;
+
+    /** More than the later history gets, and too few for a snapshot. */
+    private static final int LOST_IDS = 40;
 
     /** With one election, both histories would count on to the same term. With three, the earlier one would be ahead. */
     @ParameterizedTest(name = "{0} elections in the earlier history, restored broker leads the later one: {1}")
@@ -36,11 +39,7 @@ class DivergedQuorumTest {
             writeEarlierHistory(group, elections);
 
             group.isolate(INTACT);
-            group.kill(RESTORED);
-            group.useDirectory(RESTORED, older);
-            group.restart(RESTORED);
-            group.restart(LAGGING);
-            assertThat(group.allocate(RESTORED)).isEqualTo(1);
+            startLaterHistory(group, older);
             group.heal();
 
             assertThat(intact.failure().get(60, TimeUnit.SECONDS))
@@ -49,6 +48,41 @@ class DivergedQuorumTest {
             assertThat(group.allocate(RESTORED)).isEqualTo(2);
             assertThat(group.allocate(LAGGING)).isEqualTo(3);
         }
+    }
+
+    /** A killed broker does not know which of its entries were committed, so it truncates them like any others. */
+    @Test
+    void killedBrokerFollowsTheLaterHistoryAndVotesInIt(@TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            group.createCluster(FeatureLevel.LATEST);
+            group.join(RESTORED, LAGGING);
+            Path older = directory.resolve("older");
+            copyAndKillTheLaggingBroker(group, older, false);
+            writeEarlierHistory(group, 0);
+            group.kill(INTACT);
+            startLaterHistory(group, older);
+
+            group.restart(INTACT);
+            assertThat(group.allocate(INTACT)).isEqualTo(2);
+            assertThat(group.log(INTACT)
+                            .node()
+                            .role()
+                            .confirmedBy(group.peer(RESTORED))
+                            .index())
+                    .isLessThanOrEqualTo(
+                            group.log(RESTORED).node().role().position().index());
+            group.kill(LAGGING);
+
+            assertThat(group.allocate(RESTORED)).isEqualTo(3);
+        }
+    }
+
+    private static void startLaterHistory(TestQuorum group, Path older) throws Exception {
+        group.kill(RESTORED);
+        group.useDirectory(RESTORED, older);
+        group.restart(RESTORED);
+        group.restart(LAGGING);
+        assertThat(group.allocate(RESTORED)).isEqualTo(1);
     }
 
     /** Only the broker that is going to lead has the first producer id. */

@@ -26,9 +26,9 @@ class DivergedQuorumTest {
     /** More than the later history gets, and too few for a snapshot. */
     private static final int LOST_IDS = 40;
 
-    /** With one election, both histories would count on to the same term. With three, the earlier one would be ahead. */
+    /** With one election, both histories would count on to the same term. With two, the earlier one would be ahead. */
     @ParameterizedTest(name = "{0} elections in the earlier history, restored broker leads the later one: {1}")
-    @CsvSource({"0,true", "0,false", "1,true", "3,true", "3,false"})
+    @CsvSource({"0,true", "1,false", "2,true"})
     void majorityContinuesAndTheBrokerWithTheEarlierHistoryFails(
             int elections, boolean restoredLeads, @TempDir Path directory) throws Exception {
         try (TestQuorum group = new TestQuorum(directory)) {

@@ -39,4 +39,10 @@ public final class CorruptMetadataException extends IOException {
         return new CorruptMetadataException(
                 "Metadata file " + file + " at byte " + position + ": " + problem, fromNewerVersion);
     }
+
+    /** This broker has committed entries that the voters have replaced by others. */
+    public static CorruptMetadataException otherHistory(String evidence) {
+        return new CorruptMetadataException("The cluster has lost metadata that this broker has: " + evidence
+                + ". Another broker has run with an older copy of its data directory");
+    }
 }

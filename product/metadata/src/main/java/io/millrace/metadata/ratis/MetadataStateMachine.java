@@ -53,10 +53,8 @@ final class MetadataStateMachine extends BaseStateMachine {
      */
     void requireSameHistory(AppliedState committed, long term, long index) throws CorruptMetadataException {
         if (index <= committed.index() && term > committed.term()) {
-            var failure = new CorruptMetadataException(
-                    "The cluster has lost metadata that this broker has: the controller has entry " + index
-                            + " of term " + term + ", but entry " + committed.index() + " of term " + committed.term()
-                            + " was committed. Another broker has run with an older copy of its data directory");
+            var failure = CorruptMetadataException.otherHistory("the controller has entry " + index + " of term " + term
+                    + ", but entry " + committed.index() + " of term " + committed.term() + " was committed");
             listener.failed(failure);
             throw failure;
         }

@@ -92,7 +92,8 @@ final class PeerRpc implements RaftServerRpc {
         RaftRpcRequestProto header = request.getServerRequest();
         PeerRequestType type = PeerRequestType.REQUEST_VOTE;
         if (request.getPreVote()) {
-            return withFirstTerm(RequestVoteReplyProto.parseFrom(call(header, type, request, timeout)), request);
+            return firstElection.withSkip(
+                    request, RequestVoteReplyProto.parseFrom(call(header, type, request, timeout)));
         }
         long start = System.nanoTime();
         Runnable measure = () -> timeouts.answered(request.getCandidateTerm(), start, System.nanoTime());
@@ -104,17 +105,6 @@ final class PeerRpc implements RaftServerRpc {
         CompletableFuture<byte[]> reply = send(header, type, request, timeout.multipliedBy(VOTE_TIMEOUT_FACTOR));
         var _ = reply.thenRun(measure);
         return RequestVoteReplyProto.parseFrom(await(header, type, reply));
-    }
-
-    /**
-     * Ratis takes a higher term only from a peer, and then stands again after a timeout. Only a granted pre-vote gets it: a voter
-     * that merely has not heard from the leader yet would otherwise depose it.
-     */
-    private RequestVoteReplyProto withFirstTerm(RequestVoteReplyProto preVote, RequestVoteRequestProto request) {
-        long term = Math.max(preVote.getTerm(), firstElection.termFrom(request.getCandidateTerm()));
-        return preVote.getServerReply().getSuccess()
-                ? preVote.toBuilder().setTerm(term).build()
-                : preVote;
     }
 
     @Override

@@ -348,13 +348,21 @@ final class QuorumPeer implements Closeable {
                     .max(role.get().confirmedBy(peer));
         }
 
-        /** Once a leader has accepted this broker, it is the peer that has the wrong history, and that leader will tell it so. */
+        /**
+         * Once a majority has continued with this broker, the peer has the history that must end. It learns that from the entries of a
+         * leader, but accepts none from this broker. So another voter has to lead.
+         */
         @Override
         public void rejectedBy(String peer, HandshakeRejection rejection) {
-            Optional<String> leader = role.get().raft().flatMap(RaftNode::leader);
-            if (rejection.kind() == HandshakeRejection.Kind.OUTDATED
-                    && leader.orElse(peer).equals(peer)) {
+            if (rejection.kind() != HandshakeRejection.Kind.OUTDATED) {
+                return;
+            }
+            Optional<RaftNode> node = role.get().raft().filter(RaftNode::hasCommittedWithOthers);
+            if (node.isEmpty()) {
                 listener.failed(new CorruptMetadataException(rejection.message()));
+            } else if (node.get().isLeader()) {
+                LOG.info("This broker gives up the controller role, because peer {} does not accept it", peer);
+                node.get().stepDown();
             }
         }
     }

@@ -126,7 +126,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
                 .setParameters(dependencies.parameters())
                 .build();
         division = server.getDivision(group(cluster));
-        requests = new RaftRequests(division, names, listeners, machine, witness);
+        requests = new RaftRequests(division, names, listeners, machine, witness, elections.first());
     }
 
     static RaftGroupId group(Uuid cluster) {
@@ -177,6 +177,12 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     boolean isVoter() {
         return division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
                 .anyMatch(peer -> peer.getId().equals(self));
+    }
+
+    /** Whether a group of several voters has committed an entry since this server started. */
+    boolean hasCommittedWithOthers() {
+        return committedIndex() > machine.loadedIndex()
+                && division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).size() > 1;
     }
 
     /** See {@link ListenerSupport#isFormerListener}. */
@@ -383,8 +389,8 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         }
     }
 
-    /** If it fails, a later {@link #tick} tries again. */
-    private void stepDown() {
+    /** May fail, so callers try again while their reason lasts. */
+    void stepDown() {
         try {
             var _ = server.transferLeadershipAsync(new TransferLeadershipRequest(
                     ClientId.randomId(),

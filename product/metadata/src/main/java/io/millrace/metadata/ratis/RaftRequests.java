@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis;
 
+import io.millrace.metadata.ratis.election.FirstElection;
 import io.millrace.metadata.ratis.listener.ListenerSupport;
 import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.witness.VoterWitness;
@@ -35,13 +36,16 @@ final class RaftRequests {
     private final ListenerSupport listeners;
     private final MetadataStateMachine machine;
     private final VoterWitness witness;
+    private final FirstElection firstElection;
 
     RaftRequests(
             RaftServer.Division division,
             DurableFileNames names,
             ListenerSupport listeners,
             MetadataStateMachine machine,
-            VoterWitness witness) {
+            VoterWitness witness,
+            FirstElection firstElection) {
+        this.firstElection = firstElection;
         this.machine = machine;
         this.witness = witness;
         raft = division.getRaftServer();
@@ -88,7 +92,8 @@ final class RaftRequests {
                 witness.confirm(reply.getTerm(), RaftLog.INVALID_LOG_INDEX);
             }
         }
-        return reply.toBuilder().setShouldShutdown(false).build();
+        return firstElection.withSkip(
+                request, reply.toBuilder().setShouldShutdown(false).build());
     }
 
     /**

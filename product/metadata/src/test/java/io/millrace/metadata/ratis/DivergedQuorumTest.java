@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An older copy of a broker and a lagging broker elect a leader, and then the third broker returns with the earlier history. */
 @Timeout(300)
@@ -22,9 +23,10 @@ class DivergedQuorumTest {
     private static final int INTACT = 0;
     private static final int RESTORED = 1;
     private static final int LAGGING = 2;
+    private static final int OBSERVER = 3;
 
     /** More than the later history gets, and too few for a snapshot. */
-    private static final int LOST_IDS = 40;
+    private static final int LOST_IDS = 25;
 
     /** With one election, both histories would count on to the same term. With two, the earlier one would be ahead. */
     @ParameterizedTest(name = "{0} elections in the earlier history, restored broker leads the later one: {1}")
@@ -77,6 +79,32 @@ class DivergedQuorumTest {
         }
     }
 
+    @ParameterizedTest(name = "{0} more ids in the later history")
+    @ValueSource(ints = {0, LOST_IDS + 15})
+    void observerWithTheEarlierHistoryFails(int laterIds, @TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            group.createCluster(FeatureLevel.LATEST);
+            group.join(RESTORED, LAGGING);
+            RatisMetadataLog observer = group.observe(OBSERVER);
+            Path older = directory.resolve("older");
+            copyAndKillTheLaggingBroker(group, older, true);
+            writeEarlierHistory(group, 0);
+            observer.latest().get(60, TimeUnit.SECONDS);
+            group.isolate(OBSERVER);
+            group.kill(INTACT);
+            startLaterHistory(group, older);
+            for (int i = 0; i < laterIds; i++) {
+                group.allocate(LAGGING);
+            }
+
+            group.heal();
+
+            assertThat(observer.failure().get(60, TimeUnit.SECONDS))
+                    .hasStackTraceContaining("The cluster has lost metadata that this broker has");
+            assertThat(group.allocate(RESTORED)).isEqualTo(2 + laterIds);
+        }
+    }
+
     private static void startLaterHistory(TestQuorum group, Path older) throws Exception {
         group.kill(RESTORED);
         group.useDirectory(RESTORED, older);
@@ -94,9 +122,11 @@ class DivergedQuorumTest {
             group.allocate(RESTORED);
             TestQuorum.copy(group.metaDirectory(RESTORED), older);
         } else {
+            group.isolate(RESTORED); // or the lagging broker could learn that it has more than the copy
             TestQuorum.copy(group.metaDirectory(RESTORED), older);
             group.allocate(LAGGING);
             group.kill(LAGGING);
+            group.heal();
         }
     }
 

@@ -3,14 +3,16 @@ package io.millrace.metadata.ratis.election;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 
 /**
- * Raises the term of a voter that stands for election before it has seen a leader. Thread-safe.
+ * Raises the term of an election whose candidate or voter has seen no leader since its start. Thread-safe.
  *
- * <p>Such a voter may run on an older copy of its data directory, or get its vote from one that does. The metadata then has two histories,
- * and counting on from the stored term would use the terms of the other history again. So the voter skips to the number of seconds since
- * 2026, which elections do not outrun. The later history then has the higher terms: a broker with the earlier one cannot depose its leader,
- * and notices the difference. A wrong clock loses only this protection, because Raft is safe with any rising terms.
+ * <p>Such a broker may run on an older copy of its data directory. The metadata then gets a second history, and counting on from the stored
+ * term would use the terms of the first again. So the election skips to the number of seconds since 2026, which elections do not outrun.
+ * The later history then has the higher terms: a broker with the earlier one cannot depose its leader, and notices the difference. Raft is
+ * safe with any rising terms, whatever the clock says.
  */
 public final class FirstElection {
     private static final Instant TERM_ZERO = Instant.parse("2026-01-01T00:00:00Z");
@@ -31,8 +33,20 @@ public final class FirstElection {
         hasSeenLeader = true;
     }
 
-    /** The term from which the voter stands for election. One skip is enough for all voters that have started before it. */
-    public long termFrom(long currentTerm) {
+    /**
+     * Puts the higher term into a granted pre-vote, which this broker sends or receives. Ratis takes a term only from a peer, and the
+     * candidate stands again after a timeout. A refused pre-vote stays as it is, because its voter may have a leader.
+     */
+    public RequestVoteReplyProto withSkip(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
+        return request.getPreVote() && reply.getServerReply().getSuccess()
+                ? reply.toBuilder()
+                        .setTerm(Math.max(reply.getTerm(), termFrom(request.getCandidateTerm())))
+                        .build()
+                : reply;
+    }
+
+    /** One skip is enough for all brokers that have started before it. */
+    long termFrom(long currentTerm) {
         return hasSeenLeader || currentTerm >= termAtStart ? currentTerm : Math.max(termAtStart, termOfNow());
     }
 

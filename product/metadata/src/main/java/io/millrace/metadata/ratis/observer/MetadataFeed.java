@@ -169,6 +169,9 @@ public final class MetadataFeed {
     private byte[] response(String peer, ObserverFetch fetch, Source source) throws IOException {
         AppliedState applied = source.applied();
         requireBroker(peer, applied);
+        if (isOfOtherHistory(fetch.end(), applied, source)) {
+            return new ObserverFetchResponse(source.view(), true, new ObserverFetchResponse.OtherHistory()).encode();
+        }
         long first = fetch.end().index() + 1;
         // a snapshot is faster for a new broker
         List<CommittedEntry> entries = first == 0 ? List.of() : entries(source, first, applied.index());
@@ -176,6 +179,15 @@ public final class MetadataFeed {
                 ? snapshotPart(fetch, applied)
                 : new ObserverFetchResponse.Entries(entries);
         return new ObserverFetchResponse(source.view(), source.needsRaftOn(peer), content).encode();
+    }
+
+    /** That happens if the voters have continued from an older copy of a data directory. */
+    private static boolean isOfOtherHistory(PeerPosition end, AppliedState applied, Source source) throws IOException {
+        return end.index() >= applied.index()
+                ? applied.term() > end.term()
+                : source.entry(end.index())
+                        .filter(entry -> entry.term() != end.term())
+                        .isPresent();
     }
 
     private static List<CommittedEntry> entries(Source source, long first, long last) throws IOException {

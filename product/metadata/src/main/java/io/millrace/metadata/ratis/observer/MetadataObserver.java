@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis.observer;
 
+import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.peer.PeerPosition;
 import io.millrace.metadata.ratis.state.AppliedState;
@@ -163,7 +164,7 @@ public final class MetadataObserver {
     /**
      * Returns false if the next fetch needs a pause.
      *
-     * @throws IOException if the disk fails
+     * @throws IOException if the disk fails, or the voters have another history
      */
     private boolean fetch() throws IOException {
         Optional.ofNullable(announced.getAndSet(null)).ifPresent(sources::use);
@@ -198,6 +199,9 @@ public final class MetadataObserver {
                 sources.heardFromObserver(peer, response.view());
                 return false;
             }
+            case ObserverFetchResponse.OtherHistory _ ->
+                throw CorruptMetadataException.otherHistory(
+                        "peer " + peer + " has not committed entry " + applied.index() + " of term " + applied.term());
             case ObserverFetchResponse.Entries entries -> append(entries.entries());
             case ObserverFetchResponse.SnapshotPart part -> {
                 if (!receive(part)) {

@@ -21,6 +21,7 @@ import java.util.Optional;
  *   0 no voter: nothing
  *   1 entries: see {@link CommittedEntry}
  *   2 part of a snapshot: term int64, index int64, size int32, offset int32, then the bytes, see {@link SnapshotFormatV1}
+ *   3 other history: nothing
  * </pre>
  *
  * @param view of the responding broker
@@ -30,12 +31,16 @@ record ObserverFetchResponse(QuorumView view, boolean needsRaft, Content content
     private static final int NO_VOTER = 0;
     private static final int ENTRIES = 1;
     private static final int SNAPSHOT_PART = 2;
+    private static final int OTHER_HISTORY = 3;
 
     /** What follows the observer's last entry. */
     sealed interface Content {}
 
     /** The responding broker is an observer itself. */
     record NoVoter() implements Content {}
+
+    /** The observer's last entry contradicts the committed ones, so nothing can follow it. */
+    record OtherHistory() implements Content {}
 
     /** Empty if there are no new ones. */
     record Entries(List<CommittedEntry> entries) implements Content {}
@@ -50,6 +55,7 @@ record ObserverFetchResponse(QuorumView view, boolean needsRaft, Content content
         out.writeBoolean(needsRaft);
         switch (content) {
             case NoVoter _ -> out.writeByte(NO_VOTER);
+            case OtherHistory _ -> out.writeByte(OTHER_HISTORY);
             case Entries entries -> {
                 out.writeByte(ENTRIES);
                 out.write(CommittedEntry.encode(entries.entries));
@@ -85,6 +91,7 @@ record ObserverFetchResponse(QuorumView view, boolean needsRaft, Content content
         int kind = in.readByte();
         Content content = switch (kind) {
             case NO_VOTER -> new NoVoter();
+            case OTHER_HISTORY -> new OtherHistory();
             case ENTRIES -> new Entries(CommittedEntry.decode(ByteBuffer.wrap(in.readAllBytes())));
             case SNAPSHOT_PART ->
                 new SnapshotPart(

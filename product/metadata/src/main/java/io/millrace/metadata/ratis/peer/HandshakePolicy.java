@@ -7,16 +7,14 @@ final class HandshakePolicy {
     private HandshakePolicy() {}
 
     /**
-     * @param own position of this peer
      * @param confirmed what the other peer is known to have confirmed
      * @param expectedPeer id of the peer that should be at this address, or empty if any peer may connect
      * @throws HandshakeRejectedException if the peers must not communicate
      */
-    static void check(
-            PeerSettings settings, PeerPosition own, PeerPosition confirmed, Handshake other, String expectedPeer)
+    static void check(PeerSettings settings, PeerPosition confirmed, Handshake other, String expectedPeer)
             throws HandshakeRejectedException {
         Optional<HandshakeRejection> rejection =
-                checkIds(settings, other, expectedPeer).or(() -> checkPosition(other, own, confirmed));
+                checkIds(settings, other, expectedPeer).or(() -> checkPosition(other, confirmed));
         if (rejection.isPresent()) {
             throw new HandshakeRejectedException(rejection.get());
         }
@@ -37,11 +35,9 @@ final class HandshakePolicy {
                 : wrongPeer(expectedPeer, other.from());
     }
 
-    /** A peer with a later term may have been elected since it lost its entries. This peer learns of that only if it listens. */
-    private static Optional<HandshakeRejection> checkPosition(
-            Handshake other, PeerPosition own, PeerPosition confirmed) {
+    private static Optional<HandshakeRejection> checkPosition(Handshake other, PeerPosition confirmed) {
         PeerPosition position = other.position();
-        if (!confirmed.isAheadOf(position) || position.term() > own.term()) {
+        if (!confirmed.isAheadOf(position)) {
             return Optional.empty();
         }
         String message = "The data directory of peer " + other.from()

@@ -229,7 +229,7 @@ final class PeerLink {
         PeerPosition confirmed = positions.confirmed(peer);
         PeerPosition own = positions.own();
         new Handshake(settings.cluster(), settings.self(), peer, own).write(frames.out());
-        HandshakePolicy.check(settings, own, confirmed, readHandshake(frames, own), peer);
+        HandshakePolicy.check(settings, confirmed, readHandshake(frames, own), peer);
     }
 
     /** The leader goes on sending entries during a handshake, so a rejection of a position counts only if this peer is still there. */

@@ -126,13 +126,13 @@ final class PeerServer {
         return failure instanceof HandshakeRejectedException rejected
                         && rejected.rejection().kind() == HandshakeRejection.Kind.OUTDATED
                 ? "it has stated less metadata than it has confirmed. If the rest arrived during the handshake, it connects"
-                        + " again. Otherwise its data directory is an older copy, and it stops"
+                        + " again. Otherwise its data directory is an older copy, and it stops unless a majority follows it"
                 : String.valueOf(failure.getMessage());
     }
 
     private void check(FrameConnection frames, Handshake other) throws IOException {
         try {
-            HandshakePolicy.check(settings, positions.own(), positions.confirmed(other.from()), other, "");
+            HandshakePolicy.check(settings, positions.confirmed(other.from()), other, "");
         } catch (HandshakeRejectedException e) {
             Handshake.reject(frames.out(), e.rejection());
             throw e;

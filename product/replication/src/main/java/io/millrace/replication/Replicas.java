@@ -125,7 +125,7 @@ public final class Replicas implements MetadataLog.ImageListener {
                 stop(previous, stopped);
             }
         }
-        deletedTopicLogs.changed(before, after, stopped);
+        deletedTopicLogs.changed(before, after, unknownLogs.setAsideUnknown(stopped, after));
         unknownLogs.changed(before, after);
         for (String name : topicsToUpdate(after, delta)) {
             TopicImage topic = after.topics().get(name);

@@ -13,6 +13,7 @@ import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -85,16 +86,46 @@ public final class UnknownLogs {
             if (UnknownTopicName.matches(log.topic())) {
                 kept.add(log);
             } else if (isUnknown(log, image)) {
-                TopicIdPartition aside =
-                        UnknownTopicName.of(log, topicOf(log, image).isPresent() ? "" : log.topic());
-                if (stored.contains(aside)) {
-                    LOG.warn("{} is a second copy of an unknown log. Moving it to the directory 'returned'", log);
-                    logs.putAside(log).join();
-                } else {
-                    kept.add(names.rename(log, aside));
-                }
+                setAside(log, image, stored);
             }
         }
+        warnOfKeptLogs();
+    }
+
+    /**
+     * Keeps the logs of topics that have vanished from the image without a deletion, and returns the other logs. That happens if the snapshot
+     * of a controller lacks metadata that this broker had. Runs on the metadata log's thread.
+     */
+    synchronized List<TopicIdPartition> setAsideUnknown(List<TopicIdPartition> stopped, ClusterImage image) {
+        // Below that level, no image proves a deletion.
+        if (image.featureLevel() < FeatureLevel.DISK_FAULTS
+                || stopped.stream().noneMatch(log -> isUnknown(log, image))) {
+            return stopped;
+        }
+        Set<TopicIdPartition> stored = logs.stored();
+        List<TopicIdPartition> others = new ArrayList<>();
+        for (TopicIdPartition log : stopped) {
+            if (stored.contains(log) && isUnknown(log, image)) {
+                setAside(log, image, stored);
+            } else {
+                others.add(log);
+            }
+        }
+        warnOfKeptLogs();
+        return others;
+    }
+
+    private void setAside(TopicIdPartition log, ClusterImage image, Set<TopicIdPartition> stored) {
+        TopicIdPartition aside = UnknownTopicName.of(log, topicOf(log, image).isPresent() ? "" : log.topic());
+        if (stored.contains(aside)) {
+            LOG.warn("{} is a second copy of an unknown log. Moving it to the directory 'returned'", log);
+            logs.putAside(log).join();
+        } else {
+            kept.add(names.rename(log, aside));
+        }
+    }
+
+    private void warnOfKeptLogs() {
         if (!kept.isEmpty()) {
             LOG.warn(
                     "This broker keeps {} log(s) that the cluster metadata does not know, such as {}. Clients cannot read them."

@@ -18,6 +18,7 @@ import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.protocol.KeptTopicName;
+import io.millrace.protocol.UnknownTopicName;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.AppendOutcome;
@@ -34,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -58,6 +60,7 @@ class DeletedTopicLogsTest {
     private Replicas replicas;
     private ClusterImage image = ClusterImage.EMPTY;
     private ClusterImage published = ClusterImage.EMPTY;
+    private ClusterImage withoutTopics = ClusterImage.EMPTY;
 
     @BeforeEach
     void createTopics() throws IOException {
@@ -65,6 +68,7 @@ class DeletedTopicLogsTest {
         for (int id = 0; id < 2; id++) {
             apply(new RegisterBroker(new BrokerRegistration(id, Uuid.randomUuid(), 0, List.of(), null, false)));
         }
+        withoutTopics = image;
         apply(new CreateTopic("a", A, List.of(List.of(0, 1)), Map.of()));
         apply(new CreateTopic("b", B, List.of(List.of(0, 1)), Map.of()));
         start();
@@ -150,6 +154,34 @@ class DeletedTopicLogsTest {
         catchUp(restarts);
 
         assertThat(log("old").end().offset()).isEqualTo(2);
+    }
+
+    /** A snapshot of voters that have continued from an older copy lacks topics that nobody has deleted. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheLogOfATopicThatVanishesWithoutADeletion(boolean nameIsTaken) {
+        image = withoutTopics;
+        apply(new CreateTopic("a", A, List.of(List.of(0, 1)), Map.of()));
+        apply(new DeleteTopic(A));
+        if (nameIsTaken) {
+            apply(new CreateTopic("b", new Uuid(3, 3), List.of(List.of(0)), Map.of()));
+        }
+
+        publish();
+
+        if (nameIsTaken) {
+            append("b");
+            assertThat(log("b").end().offset()).isEqualTo(1);
+        }
+        TopicIdPartition unknown = UnknownTopicName.of(new TopicIdPartition(B, 0, "b"), "b");
+        assertThat(logs.stored()).contains(unknown).hasSize(nameIsTaken ? 2 : 1);
+        assertThat(replicas.unknownLogs()
+                        .open(unknown)
+                        .orElseThrow()
+                        .join()
+                        .end()
+                        .offset())
+                .isEqualTo(2);
     }
 
     @ParameterizedTest

@@ -2,6 +2,7 @@ package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.local.CorruptMetadataException;
+import io.millrace.metadata.ratis.peer.PeerPosition;
 import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumEntry;
@@ -33,7 +34,7 @@ final class MetadataStateMachine extends BaseStateMachine {
     private final VoterWitness witness;
     private final SnapshotFiles snapshots = new SnapshotFiles();
     private volatile AppliedState applied = AppliedState.NONE;
-    private volatile long loadedIndex = RaftLog.INVALID_LOG_INDEX;
+    private volatile PeerPosition loaded = PeerPosition.NONE;
 
     MetadataStateMachine(
             AppliedStateListener listener, DurableFileNames names, Runnable onMembersChanged, VoterWitness witness) {
@@ -60,9 +61,9 @@ final class MetadataStateMachine extends BaseStateMachine {
         }
     }
 
-    /** Index of the last snapshot that was loaded. Entries of the log up to it may be leftovers of a deposed leader. */
-    long loadedIndex() {
-        return loadedIndex;
+    /** Position of the last snapshot that was loaded. Entries of the log up to it may be leftovers of a deposed leader. */
+    PeerPosition loaded() {
+        return loaded;
     }
 
     @Override
@@ -80,10 +81,10 @@ final class MetadataStateMachine extends BaseStateMachine {
             return;
         }
 
-        QuorumLogState loaded = SnapshotFiles.read(snapshot.getFile().getPath());
-        UnsupportedFeatureLevelException.check(loaded.image().featureLevel());
-        loadedIndex = snapshot.getIndex();
-        applied = new AppliedState(loaded, snapshot.getTerm(), snapshot.getIndex());
+        QuorumLogState state = SnapshotFiles.read(snapshot.getFile().getPath());
+        UnsupportedFeatureLevelException.check(state.image().featureLevel());
+        loaded = new PeerPosition(snapshot.getTerm(), snapshot.getIndex());
+        applied = new AppliedState(state, snapshot.getTerm(), snapshot.getIndex());
         setLastAppliedTermIndex(snapshot.getTermIndex());
         listener.reached(applied);
     }
@@ -139,7 +140,7 @@ final class MetadataStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto configuration) {
-        if (index > loadedIndex
+        if (index > loaded.index()
                 && index <= applied.index() + 1) { // from the log; that of a snapshot may not be durable yet
             witness.confirm(QuorumFileCheck.voters(index, configuration));
         }

@@ -1,12 +1,10 @@
 package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.controller.QuorumState;
-import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.ratis.election.ControllerAbsence;
 import io.millrace.metadata.ratis.observer.LeaderAnnouncement;
 import io.millrace.metadata.ratis.observer.MetadataFeed;
 import io.millrace.metadata.ratis.observer.ObserverContacts;
-import io.millrace.metadata.ratis.peer.HandshakeRejection;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.peer.PeerPosition;
 import io.millrace.metadata.ratis.state.AppliedState;
@@ -328,42 +326,5 @@ final class QuorumPeer implements Closeable {
     public void close() {
         role.close();
         network.close();
-    }
-
-    /** Rejects peers whose storage lacks entries they have confirmed, according to the replicated state. */
-    private record ConfirmedPositions(
-            Supplier<QuorumRole> role, Supplier<AppliedState> applied, AppliedStateListener listener)
-            implements PeerNetwork.PositionCheck {
-        @Override
-        public PeerPosition own() {
-            return role.get().positionForHandshake();
-        }
-
-        @Override
-        public PeerPosition confirmed(String peer) {
-            return applied.get()
-                    .state()
-                    .positions()
-                    .getOrDefault(peer, PeerPosition.NONE)
-                    .max(role.get().confirmedBy(peer));
-        }
-
-        /**
-         * Once a majority has continued with this broker, the peer has the history that must end. It learns that from the entries of a
-         * leader, but accepts none from this broker. So another voter has to lead.
-         */
-        @Override
-        public void rejectedBy(String peer, HandshakeRejection rejection) {
-            if (rejection.kind() != HandshakeRejection.Kind.OUTDATED) {
-                return;
-            }
-            Optional<RaftNode> node = role.get().raft().filter(RaftNode::hasCommittedWithOthers);
-            if (node.isEmpty()) {
-                listener.failed(new CorruptMetadataException(rejection.message()));
-            } else if (node.get().isLeader()) {
-                LOG.info("This broker gives up the controller role, because peer {} does not accept it", peer);
-                node.get().stepDown();
-            }
-        }
     }
 }

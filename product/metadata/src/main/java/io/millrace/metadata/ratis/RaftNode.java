@@ -181,7 +181,7 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
 
     /** Whether a group of several voters has committed an entry since this server started. */
     boolean hasCommittedWithOthers() {
-        return committedIndex() > machine.loadedIndex()
+        return committedIndex() > machine.loaded().index()
                 && division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).size() > 1;
     }
 
@@ -248,11 +248,19 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     public Optional<CommittedEntry> entry(long index) throws IOException {
         @Nullable
         LogEntryProto entry =
-                index > machine.loadedIndex() ? division.getRaftLog().get(index) : null;
+                index > machine.loaded().index() ? division.getRaftLog().get(index) : null;
         return Optional.ofNullable(entry)
                 .map(found -> new CommittedEntry(
                         found.getTerm(),
                         found.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer()));
+    }
+
+    @Override
+    public OptionalLong term(long index) throws IOException {
+        PeerPosition loaded = machine.loaded();
+        return index == loaded.index()
+                ? OptionalLong.of(loaded.term())
+                : entry(index).stream().mapToLong(CommittedEntry::term).findAny();
     }
 
     long committedIndex() {

@@ -7,7 +7,11 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ratis.peer.PeerPosition;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,6 +31,9 @@ class DivergedQuorumTest {
 
     /** More than the later history gets, and too few for a snapshot. */
     private static final int LOST_IDS = 25;
+
+    /** More than the entries of all elections in a test. */
+    private static final int MANY_LOST_IDS = 300;
 
     /** With one election, both histories would count on to the same term. With two, the earlier one would be ahead. */
     @ParameterizedTest(name = "{0} elections in the earlier history, restored broker leads the later one: {1}")
@@ -105,6 +112,91 @@ class DivergedQuorumTest {
         }
     }
 
+    /** The observer finds no leader, so it also asks the voter with the earlier history. */
+    @ParameterizedTest(name = "that voter has only a snapshot: {0}")
+    @ValueSource(booleans = {false, true})
+    void observerKeepsTheLaterHistory(boolean hasOnlySnapshot, @TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            group.createCluster(FeatureLevel.LATEST);
+            group.join(RESTORED, LAGGING);
+            RatisMetadataLog observer = group.observe(OBSERVER);
+            Path older = directory.resolve("older");
+            group.awaitSameImage();
+            group.isolate(OBSERVER);
+            copyAndKillTheLaggingBroker(group, older, true);
+            writeEarlierHistory(group, 0);
+            group.isolate(INTACT);
+            if (hasOnlySnapshot) {
+                group.log(INTACT).close();
+                group.start(INTACT);
+            }
+            startLaterHistory(group, older);
+            group.reconnect(OBSERVER);
+            assertThat(group.allocate(OBSERVER)).isEqualTo(2);
+
+            long laterTerm = observer.node().role().position().term();
+            group.isolate(RESTORED);
+            group.isolate(LAGGING);
+            await("no leader").until(() -> group.log(INTACT).node().view().leader(), Optional::isEmpty);
+            group.reconnect(INTACT);
+            await("a response of that voter").until(() -> {
+                assertThat(observer.failure()).isNotDone();
+                return observer.node().view().term() < laterTerm;
+            });
+            group.isolate(INTACT);
+            group.reconnect(RESTORED);
+            group.reconnect(LAGGING);
+
+            assertThat(observer.image().nextProducerId()).isEqualTo(3);
+            assertThat(group.allocate(OBSERVER)).isEqualTo(3);
+        }
+    }
+
+    /** The third broker accepts neither of them, so no change of the leader can help. */
+    @Test
+    void twoOlderCopiesKeepALeader(@TempDir Path directory) throws Exception {
+        try (TestQuorum group = new TestQuorum(directory)) {
+            group.createCluster(FeatureLevel.LATEST);
+            group.join(RESTORED, LAGGING);
+            group.awaitSameImage();
+            List<Integer> copied = List.of(RESTORED, LAGGING);
+            for (int broker : copied) {
+                TestQuorum.copy(group.metaDirectory(broker), directory.resolve("older-" + broker));
+            }
+            for (int i = 0; i < MANY_LOST_IDS; i++) {
+                group.allocate(INTACT);
+            }
+            long end = group.raft(INTACT).orElseThrow().applied().index();
+            for (int broker : copied) {
+                await("a heartbeat entry").until(() -> confirmed(group, broker).index() >= end);
+            }
+            group.isolate(INTACT);
+            for (int broker : copied) {
+                group.kill(broker);
+                group.useDirectory(broker, directory.resolve("older-" + broker));
+            }
+            for (int broker : copied) {
+                group.restart(broker);
+            }
+            assertThat(group.allocate(RESTORED)).isZero();
+            assertThat(group.allocate(LAGGING)).isEqualTo(1);
+            long firstTerm = group.log(RESTORED).node().view().term();
+
+            group.heal();
+
+            AtomicLong term = new AtomicLong(firstTerm);
+            await("a lasting leader")
+                    .atMost(Duration.ofMinutes(1))
+                    .during(Duration.ofSeconds(3))
+                    .until(() -> {
+                        long now = group.log(RESTORED).node().view().term();
+                        return term.getAndSet(now) == now && now > firstTerm;
+                    });
+            assertThat(group.log(INTACT).failure()).isNotDone();
+            assertThat(group.allocate(RESTORED)).isEqualTo(2);
+        }
+    }
+
     private static void startLaterHistory(TestQuorum group, Path older) throws Exception {
         group.kill(RESTORED);
         group.useDirectory(RESTORED, older);
@@ -144,15 +236,15 @@ class DivergedQuorumTest {
             group.allocate(INTACT);
         }
         long end = group.raft(INTACT).orElseThrow().applied().index();
-        await("a heartbeat entry").until(() -> confirmed(group).index() >= end);
+        await("a heartbeat entry").until(() -> confirmed(group, RESTORED).index() >= end);
     }
 
-    private static PeerPosition confirmed(TestQuorum group) throws IOException {
+    private static PeerPosition confirmed(TestQuorum group, int broker) throws IOException {
         return group.raft(INTACT)
                 .orElseThrow()
                 .applied()
                 .state()
                 .positions()
-                .getOrDefault(group.peer(RESTORED), PeerPosition.NONE);
+                .getOrDefault(group.peer(broker), PeerPosition.NONE);
     }
 }

@@ -338,6 +338,10 @@ public final class TestQuorum implements AutoCloseable {
         blocked.add(peer(broker));
     }
 
+    void reconnect(int broker) throws IOException {
+        blocked.remove(peer(broker));
+    }
+
     /** Blocks frames in one direction. */
     void block(int from, int to) throws IOException {
         blocked.add(peer(from) + ">" + peer(to));

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -53,6 +54,9 @@ public final class MetadataFeed {
 
         /** An entry up to the applied one. Empty if a snapshot has replaced it. May block. */
         Optional<CommittedEntry> entry(long index) throws IOException;
+
+        /** The term of an entry up to the applied one. Empty if it is no longer known. May block. */
+        OptionalLong term(long index) throws IOException;
 
         QuorumView view();
 
@@ -169,25 +173,31 @@ public final class MetadataFeed {
     private byte[] response(String peer, ObserverFetch fetch, Source source) throws IOException {
         AppliedState applied = source.applied();
         requireBroker(peer, applied);
-        if (isOfOtherHistory(fetch.end(), applied, source)) {
-            return new ObserverFetchResponse(source.view(), true, new ObserverFetchResponse.OtherHistory()).encode();
-        }
-        long first = fetch.end().index() + 1;
-        // a snapshot is faster for a new broker
-        List<CommittedEntry> entries = first == 0 ? List.of() : entries(source, first, applied.index());
-        ObserverFetchResponse.Content content = entries.isEmpty() && first <= applied.index()
-                ? snapshotPart(fetch, applied)
-                : new ObserverFetchResponse.Entries(entries);
-        return new ObserverFetchResponse(source.view(), source.needsRaftOn(peer), content).encode();
+        QuorumView view = source.view();
+        // Without a leader, this voter may be the one whose history the cluster has given up.
+        ObserverFetchResponse.Content content =
+                view.leader().isEmpty() && fetch.end().term() > applied.term()
+                        ? new ObserverFetchResponse.Entries(List.of())
+                        : content(fetch, applied, source);
+        return new ObserverFetchResponse(view, source.needsRaftOn(peer), content).encode();
     }
 
-    /** That happens if the voters have continued from an older copy of a data directory. */
-    private static boolean isOfOtherHistory(PeerPosition end, AppliedState applied, Source source) throws IOException {
-        return end.index() >= applied.index()
-                ? applied.term() > end.term()
-                : source.entry(end.index())
-                        .filter(entry -> entry.term() != end.term())
-                        .isPresent();
+    /** The observer can have another history if the voters have continued from an older copy of a data directory. */
+    private ObserverFetchResponse.Content content(ObserverFetch fetch, AppliedState applied, Source source)
+            throws IOException {
+        PeerPosition end = fetch.end();
+        if (end.index() >= applied.index()) {
+            return applied.term() > end.term()
+                    ? new ObserverFetchResponse.OtherHistory()
+                    : new ObserverFetchResponse.Entries(List.of());
+        }
+        // a snapshot is faster for a new broker
+        OptionalLong term = end.index() < 0 ? OptionalLong.empty() : source.term(end.index());
+        if (term.isPresent() && term.getAsLong() != end.term()) {
+            return new ObserverFetchResponse.OtherHistory();
+        }
+        List<CommittedEntry> entries = term.isEmpty() ? List.of() : entries(source, end.index() + 1, applied.index());
+        return entries.isEmpty() ? snapshotPart(fetch, applied) : new ObserverFetchResponse.Entries(entries);
     }
 
     private static List<CommittedEntry> entries(Source source, long first, long last) throws IOException {

@@ -1,0 +1,76 @@
+package io.millrace.metadata.ratis;
+
+import io.millrace.metadata.local.CorruptMetadataException;
+import io.millrace.metadata.ratis.peer.HandshakeRejection;
+import io.millrace.metadata.ratis.peer.PeerNetwork;
+import io.millrace.metadata.ratis.peer.PeerPosition;
+import io.millrace.metadata.ratis.state.AppliedState;
+import io.millrace.metadata.ratis.state.AppliedStateListener;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Rejects peers whose storage lacks entries they have confirmed, according to the replicated state. Thread-safe. */
+final class ConfirmedPositions implements PeerNetwork.PositionCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfirmedPositions.class);
+
+    /** This broker can win the next election again. But if all other voters are older copies too, no election helps. */
+    private static final int STEP_DOWNS_MAX = 5;
+
+    private final Supplier<QuorumRole> role;
+    private final Supplier<AppliedState> applied;
+    private final AppliedStateListener listener;
+    private final AtomicLong rejectionsAsLeader = new AtomicLong();
+
+    ConfirmedPositions(Supplier<QuorumRole> role, Supplier<AppliedState> applied, AppliedStateListener listener) {
+        this.role = role;
+        this.applied = applied;
+        this.listener = listener;
+    }
+
+    @Override
+    public PeerPosition own() {
+        return role.get().positionForHandshake();
+    }
+
+    @Override
+    public PeerPosition confirmed(String peer) {
+        return applied.get()
+                .state()
+                .positions()
+                .getOrDefault(peer, PeerPosition.NONE)
+                .max(role.get().confirmedBy(peer));
+    }
+
+    /**
+     * Once a majority has continued with this broker, the peer has the history that must end. It learns that from the entries of a leader, but
+     * accepts none from this broker. So another voter has to lead.
+     */
+    @Override
+    public void rejectedBy(String peer, HandshakeRejection rejection) {
+        if (rejection.kind() != HandshakeRejection.Kind.OUTDATED) {
+            return;
+        }
+        Optional<RaftNode> node = role.get().raft().filter(RaftNode::hasCommittedWithOthers);
+        if (node.isEmpty()) {
+            listener.failed(new CorruptMetadataException(rejection.message()));
+        } else if (node.get().isLeader()) {
+            rejectedAsLeader(node.get(), peer);
+        }
+    }
+
+    private void rejectedAsLeader(RaftNode node, String peer) {
+        long earlier = rejectionsAsLeader.getAndIncrement();
+        if (earlier < STEP_DOWNS_MAX) {
+            LOG.info("This broker gives up the controller role, because peer {} does not accept it", peer);
+            node.stepDown();
+        } else if (earlier == STEP_DOWNS_MAX) {
+            LOG.warn(
+                    "Broker {} does not accept this controller, because the cluster has continued from older copies of data directories."
+                            + " Stop that broker, move its directory 'meta' away, and start it with --join. It keeps its records",
+                    RatisSettings.brokerId(peer));
+        }
+    }
+}

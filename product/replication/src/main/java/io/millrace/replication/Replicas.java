@@ -123,9 +123,14 @@ public final class Replicas implements MetadataLog.ImageListener {
             TopicImage previous = before.topics().get(name);
             if (previous != null && !exists(previous, after)) {
                 stop(previous, stopped);
+            } else if (previous != null) {
+                // A topic loses partitions only if the cluster has lost metadata.
+                after.topic(name)
+                        .ifPresent(topic -> stopFrom(
+                                byId.get(topic.id()), topic.partitions().size(), stopped));
             }
         }
-        deletedTopicLogs.changed(before, after, unknownLogs.setAsideUnknown(stopped, after));
+        deletedTopicLogs.changed(before, after, unknownLogs.setAsideVanished(stopped, after));
         unknownLogs.changed(before, after);
         for (String name : topicsToUpdate(after, delta)) {
             TopicImage topic = after.topics().get(name);
@@ -263,8 +268,12 @@ public final class Replicas implements MetadataLog.ImageListener {
             return;
         }
         byName.remove(topic.name(), deleted);
-        for (int index = 0; index < deleted.partitionCount(); index++) {
-            Partition partition = deleted.partition(index);
+        stopFrom(deleted, 0, stopped);
+    }
+
+    private static void stopFrom(@Nullable TopicReplicas topic, int first, List<TopicIdPartition> stopped) {
+        for (int index = first; topic != null && index < topic.partitionCount(); index++) {
+            Partition partition = topic.partition(index);
             if (partition != null) {
                 partition.stop(Errors.UNKNOWN_TOPIC_OR_PARTITION);
                 stopped.add(partition.id());

@@ -86,43 +86,67 @@ public final class UnknownLogs {
             if (UnknownTopicName.matches(log.topic())) {
                 kept.add(log);
             } else if (isUnknown(log, image)) {
-                setAside(log, image, stored);
+                TopicIdPartition aside = unknownName(log, image);
+                if (stored.contains(aside)) {
+                    putAsideSecondCopy(log).join();
+                } else {
+                    kept.add(names.rename(log, aside));
+                }
             }
         }
         warnOfKeptLogs();
     }
 
     /**
-     * Keeps the logs of topics that have vanished from the image without a deletion, and returns the other logs. That happens if the snapshot
-     * of a controller lacks metadata that this broker had. Runs on the metadata log's thread.
+     * Keeps the logs of partitions that have vanished from the image without a deletion, and returns the other logs. That happens if the
+     * snapshot of a controller lacks metadata that this broker had. Runs on the metadata log's thread.
      */
-    synchronized List<TopicIdPartition> setAsideUnknown(List<TopicIdPartition> stopped, ClusterImage image) {
-        // Below that level, no image proves a deletion.
-        if (image.featureLevel() < FeatureLevel.DISK_FAULTS
-                || stopped.stream().noneMatch(log -> isUnknown(log, image))) {
+    synchronized List<TopicIdPartition> setAsideVanished(List<TopicIdPartition> stopped, ClusterImage image) {
+        if (stopped.stream().noneMatch(log -> hasVanished(log, image))) {
             return stopped;
         }
         Set<TopicIdPartition> stored = logs.stored();
         List<TopicIdPartition> others = new ArrayList<>();
         for (TopicIdPartition log : stopped) {
-            if (stored.contains(log) && isUnknown(log, image)) {
-                setAside(log, image, stored);
-            } else {
+            TopicIdPartition aside = unknownName(log, image);
+            if (!stored.contains(log) || !hasVanished(log, image)) {
                 others.add(log);
+            } else if (stored.contains(aside)) {
+                closeAndPutAside(log, UnknownTopicName.of(log, "copy-" + image.version()));
+            } else {
+                kept.add(names.rename(log, aside));
             }
         }
         warnOfKeptLogs();
         return others;
     }
 
-    private void setAside(TopicIdPartition log, ClusterImage image, Set<TopicIdPartition> stored) {
-        TopicIdPartition aside = UnknownTopicName.of(log, topicOf(log, image).isPresent() ? "" : log.topic());
-        if (stored.contains(aside)) {
-            LOG.warn("{} is a second copy of an unknown log. Moving it to the directory 'returned'", log);
-            logs.putAside(log).join();
-        } else {
-            kept.add(names.rename(log, aside));
-        }
+    /** Below {@link FeatureLevel#DISK_FAULTS}, a deleted topic leaves no trace in the image. */
+    private static boolean hasVanished(TopicIdPartition log, ClusterImage image) {
+        return isUnknown(log, image)
+                && (image.featureLevel() >= FeatureLevel.DISK_FAULTS
+                        || topicOf(log, image).isPresent());
+    }
+
+    private static TopicIdPartition unknownName(TopicIdPartition log, ClusterImage image) {
+        return UnknownTopicName.of(log, topicOf(log, image).isPresent() ? "" : log.topic());
+    }
+
+    /** The rename closes the log, and frees its name at once. */
+    private void closeAndPutAside(TopicIdPartition log, TopicIdPartition renamed) {
+        var _ = logs.kept()
+                .rename(log, renamed)
+                .thenCompose(_ -> putAsideSecondCopy(renamed))
+                .whenComplete((_, failure) -> {
+                    if (failure != null) {
+                        LOG.warn("{}: cannot move the log to the directory 'returned'", log, failure);
+                    }
+                });
+    }
+
+    private CompletableFuture<Void> putAsideSecondCopy(TopicIdPartition log) {
+        LOG.warn("{} is a second copy of an unknown log. Moving it to the directory 'returned'", log);
+        return logs.putAside(log);
     }
 
     private void warnOfKeptLogs() {

@@ -1,6 +1,7 @@
 package io.millrace.broker.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
@@ -30,11 +31,14 @@ import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.store.LogDirectories;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
@@ -42,6 +46,7 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +57,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class DeletedTopicLogsTest {
     private static final Uuid A = new Uuid(1, 1);
     private static final Uuid B = new Uuid(2, 2);
+    private static final Uuid C = new Uuid(9, 9);
 
     @TempDir
     private Path data;
@@ -115,10 +121,14 @@ class DeletedTopicLogsTest {
     }
 
     private void append(String topic) {
+        append(log(topic));
+    }
+
+    private static void append(PartitionLog log) {
         CompletableFuture<AppendOutcome> outcome = new CompletableFuture<>();
         ByteBuffer batch = MemoryRecords.withRecords(Compression.NONE, new SimpleRecord(1, null, new byte[1]))
                 .buffer();
-        log(topic).append(LogAppend.of(batch, 0, LogAppend.Origin.CLIENT, outcome::complete));
+        log.append(LogAppend.of(batch, 0, LogAppend.Origin.CLIENT, outcome::complete));
         outcome.join();
     }
 
@@ -182,6 +192,49 @@ class DeletedTopicLogsTest {
                         .end()
                         .offset())
                 .isEqualTo(2);
+    }
+
+    @Test
+    void keepsEachLogOfAPartitionThatVanishesTwice() {
+        TopicIdPartition unknown = UnknownTopicName.of(new TopicIdPartition(C, 1, "c"), "");
+        for (int round = 0; round < 2; round++) {
+            showOnlyTopicC(2);
+            append(Objects.requireNonNull(replicas.partition("c", 1)).anyLog().join());
+            showOnlyTopicC(1);
+        }
+
+        assertThat(replicas.unknownLogs()
+                        .open(unknown)
+                        .orElseThrow()
+                        .join()
+                        .end()
+                        .offset())
+                .isEqualTo(1);
+        await().until(() -> bytesOfSegments(data.resolve("returned")) > 0);
+        showOnlyTopicC(2);
+        assertThat(Objects.requireNonNull(replicas.partition("c", 1))
+                        .anyLog()
+                        .join()
+                        .end()
+                        .offset())
+                .isZero();
+    }
+
+    private void showOnlyTopicC(int partitions) {
+        image = withoutTopics;
+        apply(new CreateTopic("c", C, Collections.nCopies(partitions, List.of(0)), Map.of()));
+        publish();
+    }
+
+    private static long bytesOfSegments(Path directory) throws IOException {
+        if (Files.notExists(directory)) {
+            return 0;
+        }
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.filter(file -> file.toString().endsWith(".log"))
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
     }
 
     @ParameterizedTest

@@ -94,6 +94,13 @@ class SimulationTest {
         assertInvariants(1, 3);
     }
 
+    /** In run 4581, a leader rebuilds its producers from a damaged batch before the log start. */
+    @Test
+    @Tag("system")
+    void invariantsHoldInARunThatHasFoundAFault() {
+        assertInvariants(4581, 1);
+    }
+
     private static long cpuSeconds() {
         return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getProcessCpuTime() / Timeline.SECONDS;
     }

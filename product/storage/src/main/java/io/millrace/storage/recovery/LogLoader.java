@@ -103,7 +103,7 @@ public final class LogLoader {
         LogLoader loader = new LogLoader(volume, partition, config, path);
         NavigableSet<Long> snapshots = loader.load(point);
         ProducerLoader producers = loader.producers();
-        producers.load(snapshots, loader.gap, loader.markedIncomplete);
+        producers.load(snapshots, loader.gap, loader.markedIncomplete, loader.start.offset());
         loader.reportDamage();
         if (loader.mayHaveUnflushedNames()) {
             PartitionMetadata.flush(loader.disk, path);

@@ -7,6 +7,7 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.LogState;
+import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.UnstableTransactions;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.producer.ProducerSnapshot;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -43,8 +45,8 @@ public final class ProducerLoader {
     private final Path path;
     private final List<Segment> segments;
     private final long endOffset;
-    private final ProducerStates producers;
     private final UnstableTransactions unstable = new UnstableTransactions();
+    private ProducerStates producers;
     private long replayedBytes;
     private boolean deletedSnapshots;
 
@@ -234,8 +236,10 @@ public final class ProducerLoader {
      * it are deleted. If the batches are damaged, consumers of committed records stay before the damage: a lost marker may be an abort.
      *
      * @param markedIncomplete see {@link IncompleteProducers}
+     * @param logStart the first offset that consumers can read, here or in the object store
      */
-    void load(NavigableSet<Long> snapshots, IndexGap unflushed, long markedIncomplete) throws IOException {
+    void load(NavigableSet<Long> snapshots, IndexGap unflushed, long markedIncomplete, long logStart)
+            throws IOException {
         if (segments.isEmpty()) {
             deleteSnapshots(snapshots);
             return;
@@ -249,6 +253,7 @@ public final class ProducerLoader {
         truncateIndexes(gap.fromOffset());
         long newest = gap.hasMarkers() ? Math.max(from, Math.min(gap.fromOffset(), endOffset)) : endOffset;
         replay(readNewestSnapshot(snapshots.subSet(from, true, newest, true), from), gap.fromOffset());
+        restartBehindDeletedDamage(logStart, gap.fromOffset());
         for (long open : producers.openTransactions()) {
             unstable.begun(locate(open));
         }
@@ -259,6 +264,26 @@ public final class ProducerLoader {
             IncompleteProducers.clear(disk, path);
         }
         producers.expire(volume.expiryMs(), volume.producerIdExpirationMs());
+    }
+
+    /**
+     * Damage before the log start is never repaired, so what is known from before it would stay outdated. Without that, a producer continues
+     * with any sequence, and an open transaction begins at its next batch. All records that consumers can read come later.
+     */
+    private void restartBehindDeletedDamage(long logStart, long indexFrom) throws IOException {
+        if (incompleteFrom >= logStart) {
+            return;
+        }
+        OptionalLong lastDamaged = SegmentList.of(segments).damageFrom(incompleteFrom).stream()
+                .mapToLong(LogDamage::lastOffset)
+                .filter(offset -> offset < logStart)
+                .max();
+        if (lastDamaged.isPresent()) {
+            producers = new ProducerStates(volume.config().producers());
+            incompleteFrom = IncompleteProducers.NONE;
+            truncateIndexes(indexFrom);
+            replay(lastDamaged.getAsLong() + 1, indexFrom);
+        }
     }
 
     /** Reads the newest valid snapshot and returns its offset, or a default if there is none. */

@@ -94,11 +94,15 @@ class SimulationTest {
         assertInvariants(1, 3);
     }
 
-    /** In run 4581, a leader rebuilds its producers from a damaged batch before the log start. */
-    @Test
+    /**
+     * In run 4581, a leader rebuilds its producers from a damaged batch before the log start. In run 612890, a zeroed sector at the start of
+     * a log ends behind the base offset of a batch.
+     */
+    @ParameterizedTest
+    @ValueSource(longs = {4581, 612_890})
     @Tag("system")
-    void invariantsHoldInARunThatHasFoundAFault() {
-        assertInvariants(4581, 1);
+    void invariantsHoldInARunThatHasFoundAFault(long seed) {
+        assertInvariants(seed, 1);
     }
 
     private static long cpuSeconds() {

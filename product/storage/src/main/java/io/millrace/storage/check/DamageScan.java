@@ -66,7 +66,7 @@ public final class DamageScan {
         int from = position;
         LogDamage.Cause first = null;
         while (position < limit) {
-            LogDamage.Cause cause = examine();
+            LogDamage.Cause cause = examine(position > from);
             if (cause == null) {
                 add(from, position, batch.baseOffset(), first);
                 position = batch.endPosition();
@@ -110,7 +110,7 @@ public final class DamageScan {
         return !found.isEmpty();
     }
 
-    /** Adds the range before an intact batch, unless it has no offsets: no reader needs such bytes. */
+    /** Adds a damaged range, unless it has no offsets: no reader needs bytes behind the last offset of a segment. */
     private void add(int from, int to, long followingOffset, LogDamage.@Nullable Cause cause) {
         if (cause == null || followingOffset <= nextOffset) {
             return;
@@ -125,14 +125,17 @@ public final class DamageScan {
                 file.isUnreadable(from, to) ? LogDamage.Cause.UNREADABLE : cause));
     }
 
-    private LogDamage.@Nullable Cause examine() throws IOException {
+    /** @param followsDamage whether damaged bytes lie between the last intact batch and this one */
+    private LogDamage.@Nullable Cause examine(boolean followsDamage) throws IOException {
         if (!batch.next()) {
             return LogDamage.Cause.HEADER;
         }
         if (!batch.hasValidChecksum() || file.isUnreadable(position, batch.endPosition())) {
             return LogDamage.Cause.CHECKSUM;
         }
-        return position != doubtful && hasRightOffset() && hasRightEpoch() ? null : LogDamage.Cause.HEADER;
+        // The damaged bytes had the next offset. A batch can claim it if zeros reach into its header.
+        boolean isDoubtful = position == doubtful || (followsDamage && batch.baseOffset() == nextOffset);
+        return !isDoubtful && hasRightOffset() && hasRightEpoch() ? null : LogDamage.Cause.HEADER;
     }
 
     private boolean hasRightOffset() throws IOException {

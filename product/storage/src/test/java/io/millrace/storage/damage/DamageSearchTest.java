@@ -106,6 +106,22 @@ class DamageSearchTest {
         assertThat(offsets(log.damage())).containsExactly("33-63");
     }
 
+    /** The checksum does not cover the base offset, and the first bytes of the length are zeros anyway. */
+    @Test
+    void findsZerosWhereverTheyEndInTheHeaderOfABatch() throws Exception {
+        PartitionLog log = store.fill(0, 20);
+        Path file = SimStore.file(log, 0, SegmentName.LOG);
+        for (int bytes = 0; bytes <= RecordBatchFormat.HEADER_SIZE; bytes++) {
+            try (FileChannel channel = sim.disk().openToWrite(file)) {
+                channel.write(ByteBuffer.allocate(2 * BATCH_BYTES + bytes), 0);
+            }
+
+            store.verify();
+
+            assertThat(offsets(log.damage())).as("%d bytes", bytes).containsExactly(bytes < Long.BYTES ? "0-1" : "0-2");
+        }
+    }
+
     @Test
     void doesNotTakeABatchInAValueAsTheNextOne() throws Exception {
         PartitionLog log = sim.log(0, LogConfig.DEFAULTS);

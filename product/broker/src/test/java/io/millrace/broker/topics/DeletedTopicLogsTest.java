@@ -185,12 +185,7 @@ class DeletedTopicLogsTest {
         }
         TopicIdPartition unknown = UnknownTopicName.of(new TopicIdPartition(B, 0, "b"), "b");
         assertThat(logs.stored()).contains(unknown).hasSize(nameIsTaken ? 2 : 1);
-        assertThat(replicas.unknownLogs()
-                        .open(unknown)
-                        .orElseThrow()
-                        .join()
-                        .end()
-                        .offset())
+        assertThat(endOffset(unknown))
                 .isEqualTo(2);
     }
 
@@ -203,12 +198,7 @@ class DeletedTopicLogsTest {
             showOnlyTopicC(1);
         }
 
-        assertThat(replicas.unknownLogs()
-                        .open(unknown)
-                        .orElseThrow()
-                        .join()
-                        .end()
-                        .offset())
+        assertThat(endOffset(unknown))
                 .isEqualTo(1);
         await().until(() -> bytesOfSegments(data.resolve("returned")) > 0);
         showOnlyTopicC(2);
@@ -218,6 +208,10 @@ class DeletedTopicLogsTest {
                         .end()
                         .offset())
                 .isZero();
+    }
+
+    private long endOffset(TopicIdPartition unknown) {
+        return replicas.unknownLogs().open(unknown).orElseThrow().join().end().offset();
     }
 
     private void showOnlyTopicC(int partitions) {

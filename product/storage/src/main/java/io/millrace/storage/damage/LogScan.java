@@ -397,7 +397,11 @@ final class LogScan {
     private static void rebuildTransactions(SegmentedLog log, Segment segment) {
         try {
             ProducerLoader.rebuildTransactionIndex(
-                    log.volume(), log.state().path(), log.state().segments().all(), segment);
+                    log.volume(),
+                    log.state().path(),
+                    log.state().segments().all(),
+                    log.state().start().offset(),
+                    segment);
         } catch (IOException e) {
             throw new KafkaStorageException("cannot rebuild a transaction index: " + e, e);
         }

@@ -231,15 +231,16 @@ public final class LogMaintenance implements Worker.Step {
      */
     private void makeIndependent(MaintenanceTask.AdvanceStart newStart) throws IOException {
         Path path = newStart.log().path();
+        long logStart = newStart.log().start().offset();
         try {
-            ProducerLoader.makeIndependent(volume, path, newStart.deleted(), newStart.firstBaseOffset());
+            ProducerLoader.makeIndependent(volume, path, newStart.deleted(), logStart, newStart.firstBaseOffset());
         } catch (IOException e) {
             if (!DiskFault.isDiskFull(e)) {
                 throw e;
             }
             deleteIndexes(newStart);
             deletes.freeAll();
-            ProducerLoader.makeIndependent(volume, path, newStart.deleted(), newStart.firstBaseOffset());
+            ProducerLoader.makeIndependent(volume, path, newStart.deleted(), logStart, newStart.firstBaseOffset());
         }
     }
 

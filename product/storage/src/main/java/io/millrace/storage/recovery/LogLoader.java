@@ -103,7 +103,7 @@ public final class LogLoader {
         LogLoader loader = new LogLoader(volume, partition, config, path);
         NavigableSet<Long> snapshots = loader.load(point);
         ProducerLoader producers = loader.producers();
-        producers.load(snapshots, loader.gap, loader.markedIncomplete, loader.start.offset());
+        producers.load(snapshots, loader.gap, loader.markedIncomplete);
         loader.reportDamage();
         if (loader.mayHaveUnflushedNames()) {
             PartitionMetadata.flush(loader.disk, path);
@@ -128,7 +128,13 @@ public final class LogLoader {
     }
 
     private ProducerLoader producers() {
-        return new ProducerLoader(volume, path, segments, endOffset);
+        return new ProducerLoader(
+                volume,
+                path,
+                segments,
+                start.offset(),
+                endOffset,
+                volume.config().producers());
     }
 
     private RecoveredLog recovered(ProducerLoader producers) {
@@ -262,7 +268,7 @@ public final class LogLoader {
 
     private boolean rebuildTransactionIndex(Segment segment) throws IOException {
         try {
-            ProducerLoader.rebuildTransactionIndex(volume, path, segments, segment);
+            ProducerLoader.rebuildTransactionIndex(volume, path, segments, start.offset(), segment);
             return true;
         } catch (CorruptRecordException | IOException e) {
             if (e instanceof IOException failure && DiskFault.mayPass(failure)) {
@@ -476,7 +482,7 @@ public final class LogLoader {
         List<Segment> deleted = List.copyOf(segments.subList(0, count));
         segments.subList(0, count).clear();
         ProducerLoader.makeIndependent(
-                volume, path, deleted, segments.getFirst().baseOffset());
+                volume, path, deleted, start.offset(), segments.getFirst().baseOffset());
         for (Segment segment : deleted) {
             deleteSegment(segment.baseOffset());
         }

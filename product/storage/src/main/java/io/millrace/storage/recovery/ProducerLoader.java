@@ -7,9 +7,9 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.LogState;
-import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.UnstableTransactions;
 import io.millrace.storage.log.Volume;
+import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.producer.ProducerSnapshot;
 import io.millrace.storage.producer.ProducerStates;
 import io.millrace.storage.producer.TransactionChange;
@@ -25,9 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
-import java.util.OptionalLong;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,7 +42,9 @@ public final class ProducerLoader {
     private final Disk disk;
     private final Path path;
     private final List<Segment> segments;
+    private final long logStart;
     private final long endOffset;
+    private final ProducerBudget budget;
     private final UnstableTransactions unstable = new UnstableTransactions();
     private ProducerStates producers;
     private long replayedBytes;
@@ -55,22 +55,25 @@ public final class ProducerLoader {
 
     private long stableBeforeDamage;
 
-    ProducerLoader(Volume volume, Path path, List<Segment> segments, long endOffset) {
-        this(
-                volume,
-                path,
-                segments,
-                endOffset,
-                new ProducerStates(volume.config().producers()));
-    }
-
-    private ProducerLoader(Volume volume, Path path, List<Segment> segments, long endOffset, ProducerStates producers) {
+    /** @param logStart the first offset that consumers can read, here or in the object store */
+    ProducerLoader(
+            Volume volume, Path path, List<Segment> segments, long logStart, long endOffset, ProducerBudget budget) {
         this.volume = volume;
         this.disk = volume.disk();
         this.path = path;
         this.segments = segments;
+        this.logStart = logStart;
         this.endOffset = endOffset;
-        this.producers = producers;
+        this.budget = budget;
+        this.producers = new ProducerStates(budget);
+    }
+
+    /** Returns a loader whose producers count for no shared budget, because no log keeps them. */
+    private static ProducerLoader temporary(
+            Volume volume, Path path, List<Segment> segments, long logStart, long endOffset) {
+        ProducerBudget budget =
+                ProducerBudget.perLog(volume.config().producers().perLogMax());
+        return new ProducerLoader(volume, path, segments, logStart, endOffset, budget);
     }
 
     /**
@@ -79,8 +82,8 @@ public final class ProducerLoader {
      * @param deleted the segments to be deleted, which still exist
      * @param firstBaseOffset base offset of the first remaining segment
      */
-    public static void makeIndependent(Volume volume, Path path, List<Segment> deleted, long firstBaseOffset)
-            throws IOException {
+    public static void makeIndependent(
+            Volume volume, Path path, List<Segment> deleted, long logStart, long firstBaseOffset) throws IOException {
         Disk disk = volume.disk();
         Path snapshot = SegmentName.path(path, firstBaseOffset, SegmentName.SNAPSHOT);
         if (disk.exists(snapshot) && ProducerSnapshot.isValid(CheckedFile.readAll(disk, snapshot))) {
@@ -89,9 +92,7 @@ public final class ProducerLoader {
             }
             disk.syncDirectory(path);
         } else {
-            ProducerStates producers =
-                    new ProducerStates(volume.config().producers().perLogMax());
-            ProducerLoader loader = new ProducerLoader(volume, path, deleted, firstBaseOffset, producers);
+            ProducerLoader loader = temporary(volume, path, deleted, logStart, firstBaseOffset);
             long first = deleted.getFirst().baseOffset();
             NavigableSet<Long> older = snapshots(disk.list(path)).subSet(first, true, firstBaseOffset, false);
             loader.replay(loader.readNewestSnapshot(older, first), Long.MAX_VALUE);
@@ -104,49 +105,25 @@ public final class ProducerLoader {
      *
      * @throws CorruptRecordException if one of these batches is damaged
      */
-    public static void rebuildTransactionIndex(Volume volume, Path path, List<Segment> segments, Segment segment)
-            throws IOException {
-        ProducerStates producers =
-                new ProducerStates(volume.config().producers().perLogMax());
-        ProducerLoader loader = new ProducerLoader(volume, path, segments, Long.MAX_VALUE, producers);
+    public static void rebuildTransactionIndex(
+            Volume volume, Path path, List<Segment> segments, long logStart, Segment segment) throws IOException {
+        ProducerLoader loader = temporary(volume, path, segments, logStart, Long.MAX_VALUE);
         long first = Math.min(segments.getFirst().baseOffset(), segment.baseOffset());
         long from = loader.readNewestSnapshot(
                 snapshots(volume.disk().list(path)).subSet(first, true, segment.baseOffset(), true), first);
         List<AbortedRecords> aborted = new ArrayList<>();
         for (int i = 0; i < segments.size() && segments.get(i).baseOffset() <= segment.baseOffset(); i++) {
-            if (loader.endOf(i) > from) {
-                aborted = loader.abortedIn(segments.get(i), from);
-            }
+            aborted.clear();
+            loader.replayWhole(i, from, aborted::add);
         }
         segment.transactions().replace(aborted);
-    }
-
-    private List<AbortedRecords> abortedIn(Segment segment, long from) throws IOException {
-        return segment.log().using(channel -> {
-            List<AbortedRecords> aborted = new ArrayList<>();
-            BatchCursor cursor = new BatchCursor(channel, 0, segment.sizeInBytes(), BatchCursor.SCAN_BYTES);
-            while (cursor.next() && cursor.hasValidChecksum()) {
-                AbortedRecords transaction = cursor.baseOffset() >= from ? apply(cursor) : null;
-                if (transaction != null) {
-                    aborted.add(transaction);
-                }
-            }
-            if (cursor.position() < segment.sizeInBytes()) {
-                throw new CorruptRecordException(
-                        "producers and transactions cannot be read while the batch at position " + cursor.position()
-                                + " of " + segment.log().path() + " is damaged");
-            }
-            return aborted;
-        });
     }
 
     /** Returns the producers of an open log as they were before an offset. Changes no file. */
     public static List<LogProducer> producersAt(Volume volume, LogState log, long offset) throws IOException {
         List<Segment> segments = log.segments().all();
-        ProducerStates producers =
-                new ProducerStates(volume.config().producers().perLogMax());
-        ProducerLoader loader =
-                new ProducerLoader(volume, log.path(), segments, log.end().offset(), producers);
+        ProducerLoader loader = temporary(
+                volume, log.path(), segments, log.start().offset(), log.end().offset());
         long first = segments.getFirst().baseOffset();
         long reliable = Math.max(first, Math.min(offset, log.incompleteProducersFrom()));
         long from = loader.readNewestSnapshot(
@@ -154,9 +131,9 @@ public final class ProducerLoader {
         for (int i = log.segments().floor(from);
                 i < segments.size() && segments.get(i).baseOffset() < offset;
                 i++) {
-            loader.replay(i, from, offset, Long.MAX_VALUE);
+            loader.replay(i, from, offset, _ -> {});
         }
-        return producers.active();
+        return loader.producers.active();
     }
 
     /**
@@ -167,8 +144,8 @@ public final class ProducerLoader {
     public static ByteBuffer snapshotAt(Volume volume, LogState log, List<Segment> segments, long baseOffset)
             throws IOException {
         Disk disk = volume.disk();
-        ProducerStates producers =
-                new ProducerStates(volume.config().producers().perLogMax());
+        ProducerLoader loader = temporary(
+                volume, log.path(), segments, log.start().offset(), log.end().offset());
         long from = segments.getFirst().baseOffset();
         long reliable = Math.max(from, Math.min(baseOffset, log.incompleteProducersFrom()));
         for (long offset : snapshots(disk.list(log.path()))
@@ -176,18 +153,16 @@ public final class ProducerLoader {
                 .descendingSet()) {
             // An invalid file may be one that is being written.
             if (ProducerSnapshot.read(
-                    CheckedFile.readAll(disk, SegmentName.path(log.path(), offset, SegmentName.SNAPSHOT)), producers)) {
+                    CheckedFile.readAll(disk, SegmentName.path(log.path(), offset, SegmentName.SNAPSHOT)),
+                    loader.producers)) {
                 from = offset;
                 break;
             }
         }
-        ProducerLoader loader = new ProducerLoader(volume, log.path(), segments, baseOffset, producers);
         for (int i = 0; segments.get(i).baseOffset() < baseOffset; i++) {
-            if (loader.endOf(i) > from) {
-                loader.abortedIn(segments.get(i), from);
-            }
+            loader.replayWhole(i, from, _ -> {});
         }
-        return ProducerSnapshot.write(producers);
+        return ProducerSnapshot.write(loader.producers);
     }
 
     /** Returns the offsets of the snapshots among a log's files. */
@@ -236,10 +211,8 @@ public final class ProducerLoader {
      * it are deleted. If the batches are damaged, consumers of committed records stay before the damage: a lost marker may be an abort.
      *
      * @param markedIncomplete see {@link IncompleteProducers}
-     * @param logStart the first offset that consumers can read, here or in the object store
      */
-    void load(NavigableSet<Long> snapshots, IndexGap unflushed, long markedIncomplete, long logStart)
-            throws IOException {
+    void load(NavigableSet<Long> snapshots, IndexGap unflushed, long markedIncomplete) throws IOException {
         if (segments.isEmpty()) {
             deleteSnapshots(snapshots);
             return;
@@ -253,7 +226,6 @@ public final class ProducerLoader {
         truncateIndexes(gap.fromOffset());
         long newest = gap.hasMarkers() ? Math.max(from, Math.min(gap.fromOffset(), endOffset)) : endOffset;
         replay(readNewestSnapshot(snapshots.subSet(from, true, newest, true), from), gap.fromOffset());
-        restartBehindDeletedDamage(logStart, gap.fromOffset());
         for (long open : producers.openTransactions()) {
             unstable.begun(locate(open));
         }
@@ -264,26 +236,6 @@ public final class ProducerLoader {
             IncompleteProducers.clear(disk, path);
         }
         producers.expire(volume.expiryMs(), volume.producerIdExpirationMs());
-    }
-
-    /**
-     * Damage before the log start is never repaired, so what is known from before it would stay outdated. Without that, a producer continues
-     * with any sequence, and an open transaction begins at its next batch. All records that consumers can read come later.
-     */
-    private void restartBehindDeletedDamage(long logStart, long indexFrom) throws IOException {
-        if (incompleteFrom >= logStart) {
-            return;
-        }
-        OptionalLong lastDamaged = SegmentList.of(segments).damageFrom(incompleteFrom).stream()
-                .mapToLong(LogDamage::lastOffset)
-                .filter(offset -> offset < logStart)
-                .max();
-        if (lastDamaged.isPresent()) {
-            producers = new ProducerStates(volume.config().producers());
-            incompleteFrom = IncompleteProducers.NONE;
-            truncateIndexes(indexFrom);
-            replay(lastDamaged.getAsLong() + 1, indexFrom);
-        }
     }
 
     /** Reads the newest valid snapshot and returns its offset, or a default if there is none. */
@@ -323,12 +275,21 @@ public final class ProducerLoader {
         return index + 1 < segments.size() ? segments.get(index + 1).baseOffset() : endOffset;
     }
 
+    /** Applies all intact batches from an offset on, records the damage, and completes the transaction indexes from another offset on. */
     private void replay(long from, long indexFrom) throws IOException {
         boolean newNames = false;
         for (int i = 0; i < segments.size(); i++) {
-            if (endOf(i) > Math.max(from, segments.get(i).baseOffset())) {
-                replay(i, from, Long.MAX_VALUE, indexFrom);
-                TransactionIndex index = segments.get(i).transactions();
+            Segment segment = segments.get(i);
+            if (endOf(i) > Math.max(from, segment.baseOffset())) {
+                TransactionIndex index = segment.transactions();
+                List<LogDamage> found = replay(i, from, Long.MAX_VALUE, aborted -> {
+                    if (aborted.lastOffset() >= indexFrom) {
+                        index.add(disk, aborted);
+                    }
+                });
+                if (!found.isEmpty()) {
+                    segment.damage(segment.damage().with(found));
+                }
                 index.force();
                 newNames |= index.takeNewName();
                 index.close();
@@ -339,41 +300,75 @@ public final class ProducerLoader {
         }
     }
 
-    /** Applies the intact batches of one segment between two offsets, and records its damage. */
-    private void replay(int index, long from, long to, long indexFrom) throws IOException {
+    /** Receives the transactions that the replayed batches abort. */
+    private interface Aborts {
+        void add(AbortedRecords transaction) throws IOException;
+    }
+
+    /**
+     * Applies the batches of one segment from an offset on.
+     *
+     * @throws CorruptRecordException if a batch is damaged that consumers could read
+     */
+    private void replayWhole(int index, long from, Aborts aborts) throws IOException {
+        if (endOf(index) > from) {
+            replay(index, from, Long.MAX_VALUE, aborts);
+        }
+        if (incompleteFrom != IncompleteProducers.NONE) {
+            throw new CorruptRecordException("producers and transactions cannot be read while the batch at offset "
+                    + incompleteFrom + " of " + segments.get(index).log().path() + " is damaged");
+        }
+    }
+
+    /** Applies the intact batches of one segment between two offsets. Returns the damage that it has found. */
+    private List<LogDamage> replay(int index, long from, long to, Aborts aborts) throws IOException {
         Segment segment = segments.get(index);
+        long next = from;
         try (IntactBatches batches = IntactBatches.from(disk, segment, from, endOf(index))) {
             while (batches.next() && batches.batch().baseOffset() < to) {
                 BatchCursor batch = batches.batch();
                 if (batch.baseOffset() >= from) {
-                    passDamage(segment.damage().reaching(from), batches.found(), from, batch.baseOffset());
+                    passGap(segment, batches, next, batch.baseOffset());
+                    next = batch.lastOffset() + 1;
                     replayedBytes += batch.sizeInBytes();
                     AbortedRecords aborted = apply(batch);
-                    if (aborted != null && aborted.lastOffset() >= indexFrom) {
-                        segment.transactions().add(disk, aborted);
+                    if (aborted != null) {
+                        aborts.add(aborted);
                     }
                 }
             }
-            if (!batches.found().isEmpty() && to == Long.MAX_VALUE) {
-                segment.damage(segment.damage().with(batches.found()));
-            }
-            passDamage(segment.damage().reaching(from), List.of(), from, endOf(index));
+            passGap(segment, batches, next, Math.min(to, endOf(index)));
+            return batches.found();
         }
     }
 
-    /** Notes the first damage between two offsets, before the batches behind it are applied. */
-    private void passDamage(@Nullable LogDamage known, List<LogDamage> found, long from, long to) {
-        if (incompleteFrom != IncompleteProducers.NONE || (known == null && found.isEmpty())) {
+    /**
+     * Notes the first damage among offsets that have no intact batch, before the batches behind it are applied.
+     *
+     * <p>Damage before the log start is never repaired, so what is known from before it would stay outdated, and is forgotten. A producer then
+     * continues with any sequence, and an open transaction begins at its next batch. All records that consumers can read come later.
+     */
+    private void passGap(Segment segment, IntactBatches batches, long from, long to) {
+        if (from >= to || incompleteFrom != IncompleteProducers.NONE) {
             return;
         }
-        incompleteFrom = Stream.concat(Stream.ofNullable(known), found.stream())
-                .filter(range -> range.lastOffset() >= from && range.firstOffset() < to)
-                .mapToLong(range -> Math.max(from, range.firstOffset()))
-                .min()
-                .orElse(IncompleteProducers.NONE);
-        stableBeforeDamage = Math.min(
-                incompleteFrom,
-                producers.openTransactions().stream().findFirst().orElse(incompleteFrom));
+        for (List<LogDamage> ranges : List.of(segment.damage().ranges(), batches.found())) {
+            for (LogDamage range : ranges) {
+                if (range.lastOffset() < from || range.firstOffset() >= to) {
+                    continue;
+                }
+                if (range.lastOffset() < logStart) {
+                    producers = new ProducerStates(budget);
+                } else {
+                    incompleteFrom = Math.min(incompleteFrom, Math.max(from, range.firstOffset()));
+                }
+            }
+        }
+        if (incompleteFrom != IncompleteProducers.NONE) {
+            stableBeforeDamage = Math.min(
+                    incompleteFrom,
+                    producers.openTransactions().stream().findFirst().orElse(incompleteFrom));
+        }
     }
 
     /** Applies a batch to the producers. Returns the transaction that it aborts. */

@@ -6,8 +6,12 @@ import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend.Origin;
+import io.millrace.storage.LogConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.SealedRange;
+import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
+import io.millrace.storage.producer.ProducerSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
@@ -20,6 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Producers are rebuilt from a segment with damage before the log start, which no repair replaces. */
 class DeletedDamageTest {
+    private static final LogConfig SMALL_SEGMENTS = TestConfigs.segmentBytes(1024);
+
     @TempDir
     private Path data;
 
@@ -88,6 +94,49 @@ class DeletedDamageTest {
             assertThat(log.hasUnknownTransactions()).isTrue();
             assertThat(log.stableBefore(log.end()).offset()).isEqualTo(3);
         }
+    }
+
+    @Test
+    void uploadGetsTheProducersFromBehindTheDamage() throws IOException {
+        fillTwoSegmentsAndDamageAMarker();
+
+        try (TestStore store = new TestStore(data)) {
+            SealedRange range = store.log(SMALL_SEGMENTS).sealedRange(2, 4).orElseThrow();
+            range.batches().release();
+
+            assertThat(producerIds(range.snapshot().producers())).containsExactly(8L);
+        }
+    }
+
+    @Test
+    void deletingTheSegmentSavesNoTransactionWhoseMarkerIsDamaged() throws IOException {
+        fillTwoSegmentsAndDamageAMarker();
+
+        try (TestStore store = new TestStore(data)) {
+            store.log(SMALL_SEGMENTS).advanceStart(3).join();
+        }
+
+        byte[] snapshot = Files.readAllBytes(data.resolve("topics/events-0/00000000000000000003.snapshot"));
+        assertThat(producerIds(ByteBuffer.wrap(snapshot))).containsExactly(8L);
+    }
+
+    /** The log starts at offset 2, and its second segment at 3. */
+    private void fillTwoSegmentsAndDamageAMarker() throws IOException {
+        try (TestStore store = new TestStore(data)) {
+            PartitionLog log = store.log(SMALL_SEGMENTS);
+            send(log, Batches.transactional(7, 0, "its marker is damaged"));
+            end(log, 7);
+            send(log, Batches.idempotent(8, 0, 0, 1, "kept"));
+            send(log, Batches.sized(1, 1000));
+            log.advanceStart(2).join();
+        }
+        damageAndDeleteSnapshots(1);
+    }
+
+    private static List<Long> producerIds(ByteBuffer snapshot) {
+        return ProducerSnapshot.entries(snapshot).orElseThrow().stream()
+                .map(ProducerSnapshot.Entry::producerId)
+                .toList();
     }
 
     private void send(PartitionLog log, ByteBuffer batch) {

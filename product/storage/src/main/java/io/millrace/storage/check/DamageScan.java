@@ -133,9 +133,24 @@ public final class DamageScan {
         if (!batch.hasValidChecksum() || file.isUnreadable(position, batch.endPosition())) {
             return LogDamage.Cause.CHECKSUM;
         }
-        // The damaged bytes had the next offset. A batch can claim it if zeros reach into its header.
-        boolean isDoubtful = position == doubtful || (followsDamage && batch.baseOffset() == nextOffset);
+        boolean isDoubtful = position == doubtful || (followsDamage && hasZeroedOffset());
         return !isDoubtful && hasRightOffset() && hasRightEpoch() ? null : LogDamage.Cause.HEADER;
+    }
+
+    /**
+     * Whether zeros before a batch seem to reach into its base offset. Then it claims the offset that the damaged bytes had, or only its last
+     * bytes agree with the following batch.
+     */
+    private boolean hasZeroedOffset() throws IOException {
+        long base = batch.baseOffset();
+        long gap = followingOffset() - batch.lastOffset() - 1;
+        return base == nextOffset || (gap > base && gap % (1 << Byte.SIZE) == 0);
+    }
+
+    /** The base offset in the header behind the present batch, or the end offset. */
+    private long followingOffset() throws IOException {
+        ByteBuffer following = search.headerAt(batch.endPosition());
+        return following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
     }
 
     private boolean hasRightOffset() throws IOException {
@@ -147,8 +162,7 @@ public final class DamageScan {
         if (base == nextOffset) {
             return true;
         }
-        ByteBuffer following = search.headerAt(batch.endPosition());
-        long followingBase = following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
+        long followingBase = followingOffset();
         // If this batch cannot fit before the following one, that one is wrong.
         if (followingBase < base + count
                 && followingBase >= nextOffset + count

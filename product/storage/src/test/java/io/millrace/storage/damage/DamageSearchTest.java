@@ -110,15 +110,31 @@ class DamageSearchTest {
     @Test
     void findsZerosWhereverTheyEndInTheHeaderOfABatch() throws Exception {
         PartitionLog log = store.fill(0, 20);
-        Path file = SimStore.file(log, 0, SegmentName.LOG);
         for (int bytes = 0; bytes <= RecordBatchFormat.HEADER_SIZE; bytes++) {
-            try (FileChannel channel = sim.disk().openToWrite(file)) {
-                channel.write(ByteBuffer.allocate(2 * BATCH_BYTES + bytes), 0);
-            }
-
+            zeroStart(log, 2 * BATCH_BYTES + bytes);
             store.verify();
 
             assertThat(offsets(log.damage())).as("%d bytes", bytes).containsExactly(bytes < Long.BYTES ? "0-1" : "0-2");
+        }
+    }
+
+    @Test
+    void findsZerosThatLeaveOnlyTheLastByteOfABaseOffset() throws Exception {
+        PartitionLog log = sim.log(0, LogConfig.DEFAULTS);
+        sim.append(log, Batches.timed(new long[300]));
+        int position = log.end().position();
+        sim.append(log, Batches.batch(1, "its offset would be 44"));
+        sim.append(log, Batches.batch(1, "intact"));
+
+        zeroStart(log, position + Long.BYTES - 1);
+        store.verify();
+
+        assertThat(offsets(log.damage())).containsExactly("0-300");
+    }
+
+    private void zeroStart(PartitionLog log, int bytes) throws IOException {
+        try (FileChannel channel = sim.disk().openToWrite(SimStore.file(log, 0, SegmentName.LOG))) {
+            channel.write(ByteBuffer.allocate(bytes), 0);
         }
     }
 

@@ -119,11 +119,14 @@ public final class ProducerLoader {
         segment.transactions().replace(aborted);
     }
 
-    /** Returns the producers of an open log as they were before an offset. Changes no file. */
+    /**
+     * Returns the producers of an open log as they were before an offset. Forgets none at damage before the log start, because the writer and
+     * the transaction indexes may still know their transactions. Changes no file.
+     */
     public static List<LogProducer> producersAt(Volume volume, LogState log, long offset) throws IOException {
         List<Segment> segments = log.segments().all();
-        ProducerLoader loader = temporary(
-                volume, log.path(), segments, log.start().offset(), log.end().offset());
+        ProducerLoader loader =
+                temporary(volume, log.path(), segments, 0, log.end().offset());
         long first = segments.getFirst().baseOffset();
         long reliable = Math.max(first, Math.min(offset, log.incompleteProducersFrom()));
         long from = loader.readNewestSnapshot(

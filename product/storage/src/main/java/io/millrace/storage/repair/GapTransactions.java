@@ -32,7 +32,11 @@ final class GapTransactions {
                 .toList();
         Map<Long, GapBatches.Sequel> sequels = new HashMap<>();
         for (LogProducer producer : open) {
-            if (present.stream().anyMatch(now -> now.transactionStart() == producer.transactionStart())) {
+            // Behind damage before the log start, the writer may know a later start of the same transaction.
+            if (present.stream()
+                    .anyMatch(now -> now.producerId() == producer.producerId()
+                            && now.transactionStart() >= 0
+                            && now.transactionStart() < range.firstOffset())) {
                 sequels.put(producer.producerId(), GapBatches.Sequel.STILL_OPEN);
             }
         }

@@ -1,6 +1,7 @@
 package io.millrace.storage.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.AppendOutcome;
@@ -19,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -105,6 +107,24 @@ class DeletedDamageTest {
             range.batches().release();
 
             assertThat(producerIds(range.snapshot().producers())).containsExactly(8L);
+        }
+    }
+
+    @Test
+    void uploadRefusesProducersFromLaterDamage() throws IOException {
+        try (TestStore store = new TestStore(data)) {
+            PartitionLog log = store.log(SMALL_SEGMENTS);
+            send(log, Batches.batch(1, "damaged"));
+            send(log, Batches.batch(1, "uploaded"));
+            send(log, Batches.sized(1, 1000));
+        }
+        damageAndDeleteSnapshots(0);
+
+        try (TestStore store = new TestStore(data)) {
+            PartitionLog log = store.log(SMALL_SEGMENTS);
+            assertThatThrownBy(() -> log.sealedRange(1, 3))
+                    .isInstanceOf(CorruptRecordException.class)
+                    .hasMessageContaining("the batch at offset 0");
         }
     }
 

@@ -306,6 +306,32 @@ class LogRepairTest {
         assertThat(replica.committed()).isEqualTo(intact.committed());
     }
 
+    /** After a restart, the log knows the transaction only from behind the first damage. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givingUpLeavesATransactionOpenThatBeganBeforeDeletedDamage(boolean restarts) throws IOException {
+        Replica damaged = new Replica(3, LogConfig.DEFAULTS);
+        damaged.append(Replica.transactional(7, 0, "open", "0"), 1);
+        damaged.append(Batches.keyed(1, "plain", "1"), 1);
+        damaged.append(Batches.keyed(1, "plain", "2"), 1);
+        damaged.append(Replica.transactional(7, 1, "open", "3"), 1);
+        for (int offset = 4; offset < 7; offset++) {
+            damaged.append(Batches.keyed(1, "plain", String.valueOf(offset)), 1);
+        }
+        damaged.flip(1, 4, 5);
+        damaged.await(damaged.log().advanceStart(2));
+        if (restarts) {
+            damaged.sim().kill();
+        }
+
+        damaged.giveUp(4, 5);
+        damaged.append(Batches.marker(7, 0, false), 1);
+
+        Replica follower = new Replica(4, LogConfig.DEFAULTS);
+        CopyParts.checkedBatches(damaged.bytes()).forEach(batch -> follower.append(batch, 1));
+        assertThat(follower.committed()).containsExactly("plain=2", "plain=6");
+    }
+
     @Test
     void keepsTheOriginalFileUntilTheRepairIsComplete() throws IOException {
         Path original = replica.place(13).file();

@@ -96,10 +96,10 @@ class SimulationTest {
 
     /**
      * In run 4581, a leader rebuilds its producers from a damaged batch before the log start. In run 612890, a zeroed sector at the start of
-     * a log ends behind the base offset of a batch.
+     * a log ends behind the base offset of a batch. In run 701853, a restored topic gets its offsets back while a transaction commits a later one.
      */
     @ParameterizedTest
-    @ValueSource(longs = {4581, 612_890})
+    @ValueSource(longs = {4581, 612_890, 701_853})
     @Tag("system")
     void invariantsHoldInARunThatHasFoundAFault(long seed) {
         assertInvariants(seed, 1);

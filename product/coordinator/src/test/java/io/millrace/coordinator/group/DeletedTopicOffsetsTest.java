@@ -68,6 +68,19 @@ class DeletedTopicOffsetsTest {
         assertThat(response).isDone();
     }
 
+    private void commitInTransaction(OffsetCommitRequestData request) {
+        var response = groups.commitInTransaction(CLIENT, new TransactionalProducer(7, (short) 0, null), request);
+        world.settle();
+        assertThat(response).isDone();
+    }
+
+    private void endTransaction(boolean commits) {
+        var response = groups.completeTransaction(
+                0, 7, (short) 0, new TransactionMarker(commits, 0), TransactionVerificationState.NONE);
+        world.settle();
+        assertThat(response).isCompletedWithValue(Errors.NONE);
+    }
+
     private OffsetFetchResponsePartitions fetch() {
         var response = groups.fetchOffsets(
                 CLIENT,
@@ -182,12 +195,10 @@ class DeletedTopicOffsetsTest {
     void restoresOffsetsOfATransactionThatCommitsAfterTheDeletion() {
         commit(5);
         world.advance(10);
-        var _ = groups.commitInTransaction(CLIENT, new TransactionalProducer(7, (short) 0, null), offset(8));
-        world.settle();
+        commitInTransaction(offset(8));
         Uuid id = topics.keep("t", 0);
         notifyCoordinator("t");
-        var _ = groups.completeTransaction(
-                0, 7, (short) 0, new TransactionMarker(true, 0), TransactionVerificationState.NONE);
+        endTransaction(true);
         world.advance(2_000);
         topics.create("t", 1);
         commit(1);
@@ -203,12 +214,10 @@ class DeletedTopicOffsetsTest {
     void keepsLaterCommitOfATransactionIfTheClockWentBack(String restoredName, long deletedMs) {
         commit(5);
         world.shiftWallClock(-5_000);
-        var _ = groups.commitInTransaction(CLIENT, new TransactionalProducer(7, (short) 0, null), offset(8));
-        world.settle();
+        commitInTransaction(offset(8));
         Uuid id = topics.keep("t", 0);
         notifyCoordinator("t");
-        var _ = groups.completeTransaction(
-                0, 7, (short) 0, new TransactionMarker(true, 0), TransactionVerificationState.NONE);
+        endTransaction(true);
         world.advance(deletedMs);
 
         topics.restore(id, restoredName);
@@ -228,6 +237,43 @@ class DeletedTopicOffsetsTest {
         notifyCoordinator();
 
         assertThat(fetchAll()).isEqualTo(Map.of("t", 6L));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"t, true, 8", "t, false, 5", "renamed, true, 8", "renamed, false, 5"})
+    void restoredOffsetWaitsForAnOpenTransaction(String name, boolean commits, long expected) {
+        commit(5);
+        Uuid id = topics.keep("t", 0);
+        notifyCoordinator("t");
+        topics.restore(id, name);
+        OffsetCommitRequestData request = SimulatedProducer.offsets("g", 0, 8);
+        request.topics().getFirst().setName(name).setTopicId(topics.id(name));
+        commitInTransaction(request);
+        notifyCoordinator();
+        failOver(2);
+
+        endTransaction(commits);
+
+        assertThat(fetchAll()).isEqualTo(Map.of(name, expected));
+        world.advance(2_000);
+        failOver(3);
+        assertThat(fetchAll()).isEqualTo(Map.of(name, expected));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 8", "false, -1"})
+    void deletingAnOffsetWaitsForATransactionOfTheNewTopic(boolean commits, long expected) {
+        commit(5);
+        topics.delete("t");
+        topics.create("t", 1);
+        commitInTransaction(offset(8));
+        notifyCoordinator("t");
+
+        endTransaction(commits);
+
+        assertThat(fetch().committedOffset()).isEqualTo(expected);
+        world.advance(2_000);
+        assertThat(fetch().committedOffset()).isEqualTo(expected);
     }
 
     @Test

@@ -11,6 +11,7 @@ import io.millrace.metadata.Deletion;
 import io.millrace.protocol.KeptTopicName;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,6 +32,10 @@ public final class DeletedTopicOffsets {
     private final Set<String> deletedNames;
     private final Map<OffsetCommitKey, OffsetCommitValue> moved = new LinkedHashMap<>();
     private final Set<OffsetCommitKey> removed = new LinkedHashSet<>();
+
+    /** Offsets that an open transaction has committed for a topic that is not gone. Any record for them would discard that commit. */
+    private final Set<OffsetCommitKey> pending = new HashSet<>();
+
     private boolean waitsForTransactions;
 
     /** @param deletedNames topics that have just been deleted, for offsets without a topic id */
@@ -45,6 +50,7 @@ public final class DeletedTopicOffsets {
         if (deletedNames.isEmpty() && image.clusterId().equals(Uuid.ZERO_UUID)) {
             return List.of(); // this broker knows no topics yet
         }
+        store.pendingOffsets().forEach(this::checkPending);
         Map<OffsetCommitKey, OffsetCommitValue> copies = new LinkedHashMap<>();
         for (Group group : store.groups()) {
             store.forEachOffset(group.groupId(), (partition, value) -> {
@@ -57,13 +63,16 @@ public final class DeletedTopicOffsets {
             });
         }
         copies.forEach(this::check); // last, because their originals may have changed
-        store.pendingOffsets().forEach(this::checkPending);
         List<GroupRecord> records = new ArrayList<>();
         moved.entrySet().stream()
                 .sorted(Comparator.comparing(
                         offset -> !KeptTopicName.matches(offset.getKey().topic())))
                 .forEach(offset -> records.add(new GroupRecord.CommittedOffset(offset.getKey(), offset.getValue())));
-        removed.stream().filter(key -> !moved.containsKey(key)).forEach(key -> records.add(OffsetTombstones.of(key)));
+        for (OffsetCommitKey key : removed) {
+            if (!moved.containsKey(key) && mayChange(key)) {
+                records.add(OffsetTombstones.of(key));
+            }
+        }
         return records;
     }
 
@@ -72,19 +81,23 @@ public final class DeletedTopicOffsets {
         return waitsForTransactions;
     }
 
+    /** Whether a record may be written for an offset now. If not, a later check writes it. */
+    private boolean mayChange(OffsetCommitKey key) {
+        boolean isPending = pending.contains(key);
+        waitsForTransactions |= isPending;
+        return !isPending;
+    }
+
     private void check(OffsetCommitKey key, OffsetCommitValue value) {
         Uuid id = topicId(image, key.topic(), value);
         String name = nameOf(id, key.topic());
         if (name == null) {
             removed.add(key);
         } else if (!name.equals(key.topic())) {
-            move(key, value, new OffsetCommitKey(key.group(), name, key.partition()), id);
-            if (store.hasPendingOffset(key.group(), new TopicPartition(key.topic(), key.partition()))) {
-                waitsForTransactions = true;
-            } else {
+            if (move(key, value, new OffsetCommitKey(key.group(), name, key.partition()), id)) {
                 removed.add(key);
             }
-        } else if (!value.topicId().equals(id) && !value.topicId().equals(Uuid.ZERO_UUID)) {
+        } else if (!value.topicId().equals(id) && !value.topicId().equals(Uuid.ZERO_UUID) && mayChange(key)) {
             moved.put(key, withTopicId(value, id));
         }
     }
@@ -93,8 +106,9 @@ public final class DeletedTopicOffsets {
         String name = nameOf(topicId(image, key.topic(), value), key.topic());
         if (name == null) {
             removed.add(key);
-        } else if (!name.equals(key.topic())) {
-            waitsForTransactions = true;
+        } else {
+            pending.add(key);
+            waitsForTransactions |= !name.equals(key.topic());
         }
     }
 
@@ -108,8 +122,8 @@ public final class DeletedTopicOffsets {
                 : image.topicNames().get(id);
     }
 
-    /** Never replaces a later commit for the same topic. */
-    private void move(OffsetCommitKey from, OffsetCommitValue original, OffsetCommitKey to, Uuid id) {
+    /** Never replaces a later commit for the same topic. Returns false if the move has to wait for a transaction. */
+    private boolean move(OffsetCommitKey from, OffsetCommitValue original, OffsetCommitKey to, Uuid id) {
         OffsetCommitValue value = withTopicId(original, id);
         OffsetCommitValue present = moved.containsKey(to)
                 ? moved.get(to)
@@ -117,8 +131,12 @@ public final class DeletedTopicOffsets {
         if (present == null
                 || !topicId(image, to.topic(), present).equals(id)
                 || (!present.equals(value) && isLater(from, original, to, present))) {
+            if (!mayChange(to)) {
+                return false;
+            }
             moved.put(to, value);
         }
+        return true;
     }
 
     /**

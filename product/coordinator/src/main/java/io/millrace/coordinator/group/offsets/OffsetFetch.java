@@ -74,11 +74,7 @@ public record OffsetFetch(GroupStore store, OffsetRequestValidation validation, 
 
     /** Null if there is no offset, or if it was committed for a deleted topic of the same name. */
     private static @Nullable OffsetCommitValue ofTopic(@Nullable OffsetCommitValue value, Uuid topicId) {
-        boolean isOtherTopic = value != null
-                && !value.topicId().equals(Uuid.ZERO_UUID)
-                && !topicId.equals(Uuid.ZERO_UUID)
-                && !value.topicId().equals(topicId);
-        return isOtherTopic ? null : value;
+        return value != null && VisibleOffsets.isOtherTopic(value.topicId(), topicId) ? null : value;
     }
 
     private OffsetFetchResponsePartitions response(

@@ -28,10 +28,13 @@ record VisibleOffsets(GroupStore store, ClusterImage image) {
             return null;
         }
         OffsetCommitValue value = store.offset(groupId, partition);
+        Uuid id = image.topic(name).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
+        if (value != null && isOtherTopic(image.deleted().currentId(value.topicId()), id)) {
+            value = null;
+        }
         if (image.deleted().isEmpty()) {
             return value;
         }
-        Uuid id = image.topic(name).map(TopicImage::id).orElse(Uuid.ZERO_UUID);
         if (value != null
                 && image.deleted()
                         .deletionsOf(DeletedTopicOffsets.topicId(image, name, value))
@@ -49,6 +52,11 @@ record VisibleOffsets(GroupStore store, ClusterImage image) {
             }
         }
         return null;
+    }
+
+    /** Whether an offset was committed for a deleted topic of the same name. Zeros stand for an unknown id. */
+    static boolean isOtherTopic(Uuid committedFor, Uuid present) {
+        return !committedFor.equals(Uuid.ZERO_UUID) && !present.equals(Uuid.ZERO_UUID) && !committedFor.equals(present);
     }
 
     void forEach(String groupId, BiConsumer<TopicPartition, OffsetCommitValue> action) {

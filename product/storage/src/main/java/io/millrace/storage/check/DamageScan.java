@@ -138,19 +138,18 @@ public final class DamageScan {
     }
 
     /**
-     * Whether zeros before a batch seem to reach into its base offset. Then it claims the offset that the damaged bytes had, or only its last
-     * bytes agree with the following batch.
+     * Whether the damage before a batch seems to have zeroed its base offset, or the first bytes of it. Then the batch claims the offset that the
+     * damaged bytes had, or it has only the last bytes of the offset at which it would meet the following batch.
      */
     private boolean hasZeroedOffset() throws IOException {
         long base = batch.baseOffset();
-        long gap = followingOffset() - batch.lastOffset() - 1;
-        return base == nextOffset || (gap > base && gap % (1 << Byte.SIZE) == 0);
-    }
-
-    /** The base offset in the header behind the present batch, or the end offset. */
-    private long followingOffset() throws IOException {
         ByteBuffer following = search.headerAt(batch.endPosition());
-        return following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
+        long gap = following == null ? 0 : RecordBatchFormat.baseOffset(following, 0) - batch.lastOffset() - 1;
+        int usedBytes = Math.ceilDiv(Long.SIZE - Long.numberOfLeadingZeros(base), Byte.SIZE);
+        return base == nextOffset
+                || (gap > 0
+                        && gap < bounds.endOffset() - base
+                        && Long.numberOfTrailingZeros(gap) >= usedBytes * Byte.SIZE);
     }
 
     private boolean hasRightOffset() throws IOException {
@@ -162,7 +161,8 @@ public final class DamageScan {
         if (base == nextOffset) {
             return true;
         }
-        long followingBase = followingOffset();
+        ByteBuffer following = search.headerAt(batch.endPosition());
+        long followingBase = following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
         // If this batch cannot fit before the following one, that one is wrong.
         if (followingBase < base + count
                 && followingBase >= nextOffset + count

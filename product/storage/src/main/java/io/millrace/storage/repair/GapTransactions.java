@@ -13,6 +13,7 @@ import io.millrace.storage.recovery.ProducerLoader;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.verification.LogProducer;
 import java.io.IOException;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,8 +28,10 @@ final class GapTransactions {
     static GapBatches gapFor(SegmentedLog log, LogDamage range, List<LogProducer> present) throws IOException {
         LogState state = log.state();
         boolean isIndexReliable = state.incompleteProducersFrom() > range.lastOffset();
+        // The latest get the free offsets first: an early one may have had its marker in damage before the log start.
         List<LogProducer> open = ProducerLoader.producersAt(log.volume(), state, range.firstOffset()).stream()
                 .filter(producer -> producer.transactionStart() >= 0)
+                .sorted(Comparator.comparingLong(LogProducer::transactionStart).reversed())
                 .toList();
         Map<Long, GapBatches.Sequel> sequels = new HashMap<>();
         for (LogProducer producer : open) {

@@ -289,9 +289,7 @@ class LogRepairTest {
         List<String> expected =
                 visible == null ? List.of("plain=0", "plain=5") : List.of("plain=0", visible, "plain=5");
         assertThat(damaged.committed()).isEqualTo(expected);
-        Replica follower = new Replica(2, CONFIG);
-        CopyParts.checkedBatches(damaged.bytes()).forEach(batch -> follower.append(batch, 1));
-        assertThat(follower.committed()).isEqualTo(expected);
+        assertThat(followerOf(damaged).committed()).isEqualTo(expected);
     }
 
     @Test
@@ -327,9 +325,46 @@ class LogRepairTest {
         damaged.giveUp(4, 5);
         damaged.append(Batches.marker(7, 0, false), 1);
 
-        Replica follower = new Replica(4, LogConfig.DEFAULTS);
-        CopyParts.checkedBatches(damaged.bytes()).forEach(batch -> follower.append(batch, 1));
-        assertThat(follower.committed()).containsExactly("plain=2", "plain=6");
+        assertThat(followerOf(damaged).committed()).containsExactly("plain=2", "plain=6");
+    }
+
+    @Test
+    void givingUpWritesTheLostMarkerOfATransactionBehindDeletedDamage() throws IOException {
+        Replica damaged = new Replica(3, LogConfig.DEFAULTS);
+        damaged.append(Replica.transactional(7, 0, "deleted", "0"), 1);
+        damaged.append(Batches.marker(7, 0, true), 1);
+        damaged.append(Batches.keyed(1, "plain", "2"), 1);
+        damaged.append(Replica.transactional(8, 0, "committed", "3"), 1);
+        damaged.append(Batches.marker(8, 0, true), 1);
+        damaged.append(Batches.keyed(1, "plain", "5"), 1);
+        damaged.flip(1, 4);
+        damaged.await(damaged.log().advanceStart(2));
+
+        damaged.giveUp(4, 4);
+
+        assertThat(followerOf(damaged).committed()).containsExactly("plain=2", "committed=3", "plain=5");
+    }
+
+    @Test
+    void givingUpWritesTheLostAbortOfATransactionThatBeganBeforeDeletedDamage() throws IOException {
+        Replica damaged = new Replica(3, LogConfig.DEFAULTS);
+        damaged.append(Replica.transactional(7, 0, "deleted", "0"), 1);
+        damaged.append(Batches.keyed(1, "plain", "1"), 1);
+        damaged.append(Batches.keyed(1, "plain", "2"), 1);
+        damaged.append(Batches.marker(7, 0, false), 1);
+        damaged.append(Batches.keyed(1, "plain", "4"), 1);
+        damaged.flip(1, 3);
+        damaged.await(damaged.log().advanceStart(2));
+
+        assertThat(damaged.giveUp(3, 3).replaced()).containsExactly(new LogRepairs.Offsets(3, 3));
+        assertThat(damaged.committed()).containsExactly("plain=2", "plain=4");
+    }
+
+    /** Returns a replica that knows only the batches of another one. */
+    private static Replica followerOf(Replica leader) throws IOException {
+        Replica follower = new Replica(2, CONFIG);
+        CopyParts.checkedBatches(leader.bytes()).forEach(batch -> follower.append(batch, 1));
+        return follower;
     }
 
     @Test

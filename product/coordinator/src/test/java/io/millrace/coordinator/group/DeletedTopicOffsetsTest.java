@@ -124,6 +124,11 @@ class DeletedTopicOffsetsTest {
         world.settle();
 
         assertThat(fetch().committedOffset()).isEqualTo(-1);
+        assertThat(endsWithTombstone()).isTrue();
+    }
+
+    private boolean endsWithTombstone() {
+        return !world.log().records(0).getLast().hasValue();
     }
 
     private Map<String, Long> fetchAll() {
@@ -256,6 +261,7 @@ class DeletedTopicOffsetsTest {
 
         assertThat(fetchAll()).isEqualTo(Map.of(name, expected));
         world.advance(2_000);
+        assertThat(endsWithTombstone()).isTrue();
         failOver(3);
         assertThat(fetchAll()).isEqualTo(Map.of(name, expected));
     }
@@ -273,6 +279,7 @@ class DeletedTopicOffsetsTest {
 
         assertThat(fetch().committedOffset()).isEqualTo(expected);
         world.advance(2_000);
+        assertThat(endsWithTombstone()).isEqualTo(!commits);
         assertThat(fetch().committedOffset()).isEqualTo(expected);
     }
 

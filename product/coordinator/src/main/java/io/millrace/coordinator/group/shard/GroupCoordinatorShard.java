@@ -231,12 +231,12 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         return new CoordinatorResult<>(
                 GroupResults.logged(records),
                 List.of(),
-                offsets.waitsForTransactions() ? List.of(nextDeletedTopicsCheck(now)) : List.of(),
+                offsets.waitsForTransactions() ? List.of(nextDeletedTopicsCheck(names, now)) : List.of(),
                 false);
     }
 
-    private static Timer<GroupShardCommand> nextDeletedTopicsCheck(Timestamps now) {
-        return new Timer<>(now.steadyMs() + DELETED_TOPICS_CHECK_MS, new TopicsDeleted(List.of()));
+    private static Timer<GroupShardCommand> nextDeletedTopicsCheck(List<String> names, Timestamps now) {
+        return new Timer<>(now.steadyMs() + DELETED_TOPICS_CHECK_MS, new TopicsDeleted(names));
     }
 
     private CoordinatorResult<GroupShardCommand, GroupShardChange> expireOffsets(Timestamps now) {
@@ -302,7 +302,7 @@ public final class GroupCoordinatorShard implements CoordinatorShard<GroupShardC
         handlers.forEach(handler -> timers.addAll(handler.timers()));
         timers.add(nextExpiration(now));
         if (!contextSource.image().get().deleted().isEmpty()) {
-            timers.add(nextDeletedTopicsCheck(now)); // the append of moved offsets may have failed
+            timers.add(nextDeletedTopicsCheck(List.of(), now)); // the append of moved offsets may have failed
         }
         return timers;
     }

@@ -9,6 +9,7 @@ import io.millrace.simulation.cluster.SimulatedHost;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
@@ -236,7 +237,8 @@ public final class LogChecker {
             } finally {
                 slice.release();
             }
-        } catch (ApiException | IOException diskFailure) {
+        } catch (ApiException | IOException | SimulatedCrash diskFailure) {
+            // A read writes if it rebuilds an index. The crashed broker ends with its next task.
             return null;
         }
         ByteBuffer intact = SimulatedRecords.intact(into.duplicate().flip().position(start));

@@ -185,8 +185,7 @@ class DeletedTopicLogsTest {
         }
         TopicIdPartition unknown = UnknownTopicName.of(new TopicIdPartition(B, 0, "b"), "b");
         assertThat(logs.stored()).contains(unknown).hasSize(nameIsTaken ? 2 : 1);
-        assertThat(endOffset(unknown))
-                .isEqualTo(2);
+        assertThat(endOffset(unknown)).isEqualTo(2);
     }
 
     @Test
@@ -198,8 +197,7 @@ class DeletedTopicLogsTest {
             showOnlyTopicC(1);
         }
 
-        assertThat(endOffset(unknown))
-                .isEqualTo(1);
+        assertThat(endOffset(unknown)).isEqualTo(1);
         await().until(() -> bytesOfSegments(data.resolve("returned")) > 0);
         showOnlyTopicC(2);
         assertThat(Objects.requireNonNull(replicas.partition("c", 1))

@@ -10,6 +10,7 @@ import io.millrace.storage.disk.PositionalReader;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.MissingRecords;
 import io.millrace.storage.segment.Segment;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -115,7 +116,9 @@ final class DamageBehindRecoveryPoint {
         if (isAtEnd && !hasNextSegment) {
             return false;
         }
-        if (range.firstOffset() < flushedOffset || range.cause() == LogDamage.Cause.UNREADABLE) {
+        if (range.firstOffset() < flushedOffset
+                || range.cause() == LogDamage.Cause.UNREADABLE
+                || MissingRecords.areAt(file, range.position(), range.endPosition())) {
             return true;
         }
         return range.cause() != LogDamage.Cause.MISSING

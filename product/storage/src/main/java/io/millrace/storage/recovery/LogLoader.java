@@ -226,8 +226,12 @@ public final class LogLoader {
     private Checkpoint.Point compareFiles(
             Checkpoint.Point entry, SealedSegments saved, List<String> names, NavigableSet<Long> bases)
             throws IOException {
+        // An index before the first segment shows lost records also if no checkpoint has described the log yet.
+        boolean hasEarlierIndex = !bases.isEmpty()
+                && SegmentName.offsetsOf(names, SegmentName.TIME_INDEX).lower(bases.first()) != null;
         expected = new ExpectedFiles(
-                entry.startingAt(raised(entry.start(), StartMark.offsetIn(names))),
+                entry.startingAt(raised(entry.start(), StartMark.offsetIn(names)))
+                        .expecting(entry.expected().atLeast(hasEarlierIndex ? bases.first() : -1)),
                 saved,
                 volume.cleanedOffsets().changedTo(partition),
                 bases);

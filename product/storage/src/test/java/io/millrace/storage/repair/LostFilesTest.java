@@ -78,6 +78,20 @@ class LostFilesTest {
     }
 
     @Test
+    void keepsTheLogStartIfTheFirstSegmentIsLostBeforeTheFirstCheckpoint() throws IOException {
+        Replica young = new Replica(3, CONFIG);
+        fill(young, END);
+        young.sim().kill();
+        young.sim().disk().lose(SegmentName.path(LOG, 0, SegmentName.LOG));
+
+        assertThat(young.log().logStartOffset()).isZero();
+        young.sim().kill();
+        assertThat(young.damage()).containsExactly("0-7");
+        young.repairFrom(intact);
+        assertThat(young.bytes()).isEqualTo(intact.bytes());
+    }
+
+    @Test
     void keepsTheLostEndUntilTheLogHasReachedIt() throws IOException {
         loseDirectory();
         assertThat(replica.log().end().offset()).isZero();

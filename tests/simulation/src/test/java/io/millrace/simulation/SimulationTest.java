@@ -94,12 +94,15 @@ class SimulationTest {
         assertInvariants(1, 3);
     }
 
-    /**
-     * In run 4581, a leader rebuilds its producers from a damaged batch before the log start. In run 612890, a zeroed sector at the start of
-     * a log ends behind the base offset of a batch. In run 701853, a restored topic gets its offsets back while a transaction commits a later one.
-     */
     @ParameterizedTest
-    @ValueSource(longs = {4581, 612_890, 701_853})
+    @ValueSource(
+            longs = {
+                4581, // a leader rebuilds its producers from a damaged batch before the log start
+                612_890, // a zeroed sector at the start of a log ends behind the base offset of a batch
+                701_853, // a restored topic gets its offsets back while a transaction commits a later one
+                806_518, // the first segment of a log is lost before its first checkpoint
+                809_384 // a topic is deleted while an added replica has one of the two complete copies
+            })
     @Tag("system")
     void invariantsHoldInARunThatHasFoundAFault(long seed) {
         assertInvariants(seed, 1);

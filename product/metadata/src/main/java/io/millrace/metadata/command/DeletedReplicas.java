@@ -19,6 +19,7 @@ import io.millrace.metadata.PartitionImage.Recovery;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.common.Uuid;
@@ -34,9 +35,9 @@ import org.pcollections.TreePVector;
 final class DeletedReplicas {
     private DeletedReplicas() {}
 
-    static TopicImage withoutLeaders(TopicImage topic) {
+    static TopicImage withoutLeaders(TopicImage topic, int featureLevel) {
         return withPartitions(topic, live -> {
-            PartitionImage partition = withoutReassignment(live);
+            PartitionImage partition = withoutReassignment(live, featureLevel);
             Recovery recovery = partition.recovery();
             List<Integer> last = partition.hasLeader() ? List.of(partition.leader()) : recovery.lastLeader();
             return with(
@@ -48,9 +49,12 @@ final class DeletedReplicas {
     }
 
     /** Cancels a reassignment, unless the partition depends on a replica that it adds. */
-    private static PartitionImage withoutReassignment(PartitionImage partition) {
+    private static PartitionImage withoutReassignment(PartitionImage partition, int featureLevel) {
         List<Integer> adding = partition.reassignment().adding();
-        if (!partition.isReassigning() || !partition.hasLeader() || adding.contains(partition.leader())) {
+        // An added replica that is in sync may have one of the copies for which records were acknowledged.
+        List<Integer> needed =
+                featureLevel >= FeatureLevel.RESTORED_MOVES ? complete(partition) : List.of(partition.leader());
+        if (!partition.isReassigning() || !partition.hasLeader() || !Collections.disjoint(adding, needed)) {
             return partition;
         }
         List<Integer> replicas = without(partition.replicas(), adding);

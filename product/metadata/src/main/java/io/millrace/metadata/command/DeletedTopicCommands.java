@@ -47,7 +47,10 @@ final class DeletedTopicCommands {
         long timeMs = sameName.isEmpty()
                 ? command.timeMs()
                 : Math.max(command.timeMs(), sameName.getLast().deletedMs() + 1);
-        Kept kept = new Kept(DeletedReplicas.withoutLeaders(topic), image.configs(resource(topic.name())), timeMs);
+        Kept kept = new Kept(
+                DeletedReplicas.withoutLeaders(topic, image.featureLevel()),
+                image.configs(resource(topic.name())),
+                timeMs);
         DeletedTopics deleted = image.deleted()
                 .with(topic.id(), deletions(image, topic, timeMs))
                 .with(kept);

@@ -158,6 +158,18 @@ class DeletedTopicCommandsTest {
     }
 
     @Test
+    void deletionKeepsAnAddedReplicaThatIsInSync() {
+        cluster.topic(0, 1).apply(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2, 3))), true));
+        cluster.apply(cluster.alterInSync(0, 2));
+        cluster.apply(DELETE);
+        register(0, DataLoss.ALL);
+
+        cluster.apply(RESTORE);
+
+        assertThat(cluster.partition().leader()).isEqualTo(2);
+    }
+
+    @Test
     void expiresByTheTimeOfTheDeletion() {
         cluster.topic(0).apply(DELETE);
         cluster.apply(new ExpireDeletedTopics(999));

@@ -1,6 +1,7 @@
 package io.millrace.storage.segment;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.PositionalReader;
 import io.millrace.storage.disk.Reads;
@@ -25,7 +26,12 @@ public final class MissingRecords {
 
     /** Appends the bytes to a segment file, which need not exist. The caller makes its name durable. */
     public static void mark(Disk disk, Path log, long baseOffset) throws IOException {
-        try (FileChannel file = disk.openToWrite(SegmentName.path(log, baseOffset, SegmentName.LOG))) {
+        Path segment = SegmentName.path(log, baseOffset, SegmentName.LOG);
+        if (!disk.exists(segment)) {
+            CheckedFile.replace(disk, segment, bytes()); // an empty file could pass for an interrupted append
+            return;
+        }
+        try (FileChannel file = disk.openToWrite(segment)) {
             file.position(file.size());
             Utils.writeFully(file, bytes());
             file.force(true);

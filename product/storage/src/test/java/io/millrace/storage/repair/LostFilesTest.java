@@ -77,12 +77,18 @@ class LostFilesTest {
         sim.disk().delete(LOG);
     }
 
-    @Test
-    void keepsTheLogStartIfTheFirstSegmentIsLostBeforeTheFirstCheckpoint() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void keepsTheLogStartIfTheFirstSegmentIsLostBeforeTheFirstCheckpoint(boolean isFull) throws IOException {
         Replica young = new Replica(3, CONFIG);
         fill(young, END);
         young.sim().kill();
         young.sim().disk().lose(SegmentName.path(LOG, 0, SegmentName.LOG));
+        if (isFull) {
+            young.sim().disk().capacity("a", 0);
+            assertThat(young.sim().store().open(Replica.ID, CONFIG)).isCompletedExceptionally();
+            young.sim().kill();
+        }
 
         assertThat(young.log().logStartOffset()).isZero();
         young.sim().kill();

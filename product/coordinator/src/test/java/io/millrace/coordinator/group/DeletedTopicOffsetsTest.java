@@ -266,6 +266,22 @@ class DeletedTopicOffsetsTest {
         assertThat(fetchAll()).isEqualTo(Map.of(name, expected));
     }
 
+    @Test
+    void deletesAnOffsetWithoutTopicIdAfterATransactionOfTheNewTopic() {
+        var _ = groups.commitOffsets(CLIENT, SimulatedProducer.offsets("g", 0, 5));
+        world.settle();
+        topics.delete("t");
+        topics.create("t", 1);
+        commitInTransaction(offset(8));
+        notifyCoordinator("t");
+        endTransaction(false);
+        assertThat(endsWithTombstone()).isFalse();
+
+        world.advance(2_000);
+
+        assertThat(endsWithTombstone()).isTrue();
+    }
+
     @ParameterizedTest
     @CsvSource({"true, 8", "false, -1"})
     void deletingAnOffsetWaitsForATransactionOfTheNewTopic(boolean commits, long expected) {

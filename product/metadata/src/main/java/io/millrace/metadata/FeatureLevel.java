@@ -55,7 +55,7 @@ public final class FeatureLevel {
     /** ACLs for groups of users. Dead letters are written with the permissions of the user that has directed them. */
     public static final int USER_GROUPS = IDENTITIES;
 
-    /** The controller takes over the reassignments of a topic that is undeleted. */
+    /** The controller takes over the reassignments of a topic that is undeleted. A deletion keeps more of them. */
     public static final int RESTORED_MOVES = IDENTITIES;
 
     /**

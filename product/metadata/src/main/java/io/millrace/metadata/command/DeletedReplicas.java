@@ -51,13 +51,17 @@ final class DeletedReplicas {
     /** Cancels a reassignment, unless the partition depends on a replica that it adds. */
     private static PartitionImage withoutReassignment(PartitionImage partition, int featureLevel) {
         List<Integer> adding = partition.reassignment().adding();
-        // An added replica that is in sync may have one of the copies for which records were acknowledged.
-        List<Integer> needed =
-                featureLevel >= FeatureLevel.RESTORED_MOVES ? complete(partition) : List.of(partition.leader());
-        if (!partition.isReassigning() || !partition.hasLeader() || !Collections.disjoint(adding, needed)) {
+        List<Integer> replicas = without(partition.replicas(), adding);
+        // Records may have been acknowledged with the copy of an added replica in the place of an original one.
+        boolean needsAddedCopy = featureLevel >= FeatureLevel.RESTORED_MOVES
+                && !partition.inSync().containsAll(replicas)
+                && !Collections.disjoint(adding, complete(partition));
+        if (!partition.isReassigning()
+                || !partition.hasLeader()
+                || adding.contains(partition.leader())
+                || needsAddedCopy) {
             return partition;
         }
-        List<Integer> replicas = without(partition.replicas(), adding);
         Recovery recovery = partition.recovery();
         return new PartitionImage(
                 replicas,

@@ -158,7 +158,17 @@ class DeletedTopicCommandsTest {
     }
 
     @Test
-    void deletionKeepsAnAddedReplicaThatIsInSync() {
+    void deletionDropsAnAddedReplicaIfAllOriginalOnesAreInSync() {
+        cluster.topic(0, 1).apply(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(2, 3))), true));
+        cluster.apply(cluster.alterInSync(0, 1, 2));
+        cluster.apply(DELETE);
+        cluster.apply(RESTORE);
+
+        assertThat(cluster.partition().replicas()).containsExactlyInAnyOrder(0, 1);
+    }
+
+    @Test
+    void deletionKeepsAnAddedReplicaThatIsInSyncInsteadOfAnOriginalOne() {
         cluster.topic(0, 1).apply(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 2, 3))), true));
         cluster.apply(cluster.alterInSync(0, 2));
         cluster.apply(DELETE);

@@ -2,7 +2,9 @@ package io.millrace.simulation.check;
 
 import io.millrace.simulation.runtime.Timeline;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Set;
 
 /** Checks what the members of a consumer group are told: the owners of partitions, and committed offsets. */
 public final class GroupChecker {
@@ -16,6 +18,11 @@ public final class GroupChecker {
     private final Map<Integer, String> owners = new HashMap<>();
     private final Map<Assignment, String> assignments = new HashMap<>();
     private final Map<Integer, Long> committed = new HashMap<>();
+
+    /** Commits without a response. The network can deliver them after later ones, and the coordinator cannot tell. */
+    private final Set<Commit> unanswered = new HashSet<>();
+
+    private record Commit(int partition, long offset) {}
 
     private record Assignment(int generation, int partition) {}
 
@@ -80,13 +87,17 @@ public final class GroupChecker {
         committed.put(partition, offset);
     }
 
+    public void onCommitUnanswered(int partition, long offset) {
+        unanswered.add(new Commit(partition, offset));
+    }
+
     /**
      * A member has fetched a committed offset.
      *
      * @param minOffset the committed offset when it sent the request
      */
     public void onFetched(String member, int partition, long offset, long minOffset) {
-        if (offset < minOffset) {
+        if (offset < minOffset && !unanswered.contains(new Commit(partition, offset))) {
             violations.add(
                     Invariant.COMMITTED_OFFSETS_NEVER_DECREASE,
                     "%s has fetched committed offset %d of partition %d, but %d was committed before",

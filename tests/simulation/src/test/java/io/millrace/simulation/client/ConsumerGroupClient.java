@@ -267,8 +267,9 @@ final class ConsumerGroupClient {
                 .setMemberId(id)
                 .setTopics(List.of(topic));
         send(ApiKeys.OFFSET_COMMIT, 9, request, OffsetCommitResponseData.class, response -> {
-            if (response != null
-                    && response.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code()) {
+            if (response == null) {
+                offsets.forEach(checker::onCommitUnanswered);
+            } else if (response.topics().getFirst().partitions().getFirst().errorCode() == Errors.NONE.code()) {
                 offsets.forEach(checker::onCommitted);
             }
             next.run();

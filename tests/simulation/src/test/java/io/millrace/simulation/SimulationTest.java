@@ -101,7 +101,8 @@ class SimulationTest {
                 612_890, // a zeroed sector at the start of a log ends behind the base offset of a batch
                 701_853, // a restored topic gets its offsets back while a transaction commits a later one
                 806_518, // the first segment of a log is lost before its first checkpoint
-                809_384 // a topic is deleted while an added replica has one of the two complete copies
+                809_384, // a topic is deleted while an added replica has one of the two complete copies
+                819_806 // a compacted segment is emptied, and the list of segments is lost in a power failure
             })
     @Tag("system")
     void invariantsHoldInARunThatHasFoundAFault(long seed) {

@@ -100,6 +100,11 @@ final class LostSegments {
             create(expected.subSet(entry.endOffset(), next));
             return;
         }
+        if (size == 0 && entry == null && base < gapsBefore && hasTimeIndexEntry(base)) {
+            create(Set.of(base)); // compaction would have emptied the index too
+            create(expected.subSet(base + 1, next));
+            return;
+        }
         Segment segment = new Segment(volume.openFiles(), path, base, size, true, 0);
         try {
             int listedSize = entry == null ? -1 : entry.size();
@@ -124,6 +129,11 @@ final class LostSegments {
         } finally {
             segment.retire();
         }
+    }
+
+    private boolean hasTimeIndexEntry(long base) throws IOException {
+        Path index = SegmentName.path(path, base, SegmentName.TIME_INDEX);
+        return disk.exists(index) && disk.size(index) > 0;
     }
 
     /**

@@ -146,6 +146,26 @@ class CompactedRepairTest {
         assertRight(replica, 1);
     }
 
+    /** Compaction can leave an empty segment too. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void findsAnEmptiedSegmentWithoutTheListOfSegments(boolean isEmptied) throws IOException {
+        Replica replica = new Replica(1, CONFIG);
+        for (int i = 0; i < 40; i++) {
+            replica.append(Batches.keyed(1_000_000, isEmptied ? "k" + i : "k", "v" + i), 1);
+        }
+        replica.compact();
+        replica.sim().restart();
+        Path log = Path.of("/a/data/topics/t-0");
+        replica.sim().disk().lose(log.resolve(SealedSegments.FILE));
+        Path first = SegmentName.path(log, 0, SegmentName.LOG);
+        assertThat(replica.sim().disk().size(first) > 0).isEqualTo(isEmptied);
+        replica.sim().disk().replace(first, new byte[0]);
+        replica.sim().kill();
+
+        assertThat(replica.damage()).hasSize(isEmptied ? 1 : 0);
+    }
+
     @Test
     void powerFailureDuringAMergeLeavesItToBeRepeated() throws IOException {
         for (long seed = 0; seed < SEEDS; seed++) {

@@ -191,6 +191,7 @@ final class ShardRunner<C, R> {
         }
         append();
         runEvents();
+        append(); // a timer among these events may have opened a batch
         scheduleWake();
     }
 

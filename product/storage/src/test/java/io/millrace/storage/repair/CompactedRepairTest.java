@@ -149,21 +149,21 @@ class CompactedRepairTest {
     /** Compaction can leave an empty segment too. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void findsAnEmptiedSegmentWithoutTheListOfSegments(boolean isEmptied) throws IOException {
+    void findsAnEmptiedSegmentWithoutTheListOfSegments(boolean hasRecords) throws IOException {
         Replica replica = new Replica(1, CONFIG);
         for (int i = 0; i < 40; i++) {
-            replica.append(Batches.keyed(1_000_000, isEmptied ? "k" + i : "k", "v" + i), 1);
+            replica.append(Batches.keyed(1_000_000, hasRecords ? "k" + i : "k", "v" + i), 1);
         }
         replica.compact();
         replica.sim().restart();
         Path log = Path.of("/a/data/topics/t-0");
         replica.sim().disk().lose(log.resolve(SealedSegments.FILE));
         Path first = SegmentName.path(log, 0, SegmentName.LOG);
-        assertThat(replica.sim().disk().size(first) > 0).isEqualTo(isEmptied);
+        assertThat(replica.sim().disk().size(first) > 0).isEqualTo(hasRecords);
         replica.sim().disk().replace(first, new byte[0]);
         replica.sim().kill();
 
-        assertThat(replica.damage()).hasSize(isEmptied ? 1 : 0);
+        assertThat(replica.damage()).hasSize(hasRecords ? 1 : 0);
     }
 
     @Test

@@ -102,6 +102,7 @@ class SimulationTest {
                 701_853, // a restored topic gets its offsets back while a transaction commits a later one
                 806_518, // the first segment of a log is lost before its first checkpoint
                 809_384, // a topic is deleted while an added replica has one of the two complete copies
+                818_874, // a paused broker loads a transaction shard that it no longer leads
                 819_806 // a compacted segment is emptied, and the list of segments is lost in a power failure
             })
     @Tag("system")

@@ -186,19 +186,27 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
         return new Timer<>(transaction.deadlineMs(), new TimeoutDue(transaction.id()));
     }
 
+    /**
+     * If the producer's next transaction has the same epoch, the markers of a replaced coordinator could end that transaction. So the decision is
+     * appended again first, which only the present leader of the shard can commit.
+     */
     private CoordinatorResult<TransactionShardCommand, TransactionShardChange> writeMarkers(
             @Nullable Transaction current) {
-        return current == null || !current.isEnding() ? NOTHING : CoordinatorResult.reply(endTxn.writeMarkers(current));
+        if (current == null || !current.isEnding()) {
+            return NOTHING;
+        }
+        List<TransactionShardChange> again =
+                current.version() < Transaction.EPOCH_PER_TRANSACTION ? List.of(new Logged(current)) : List.of();
+        return new CoordinatorResult<>(again, List.of(endTxn.writeMarkers(current)), List.of(), true);
     }
 
     /** Continues all transactions that were ongoing or ending under the previous leader. */
     private CoordinatorResult<TransactionShardCommand, TransactionShardChange> loaded(Timestamps now) {
         List<TransactionShardChange> changes = new ArrayList<>();
-        List<Reply<?>> replies = new ArrayList<>();
         List<Timer<TransactionShardCommand>> timers = new ArrayList<>();
         for (Transaction transaction : transactions.values()) {
             if (transaction.isEnding()) {
-                replies.add(endTxn.writeMarkers(transaction));
+                timers.add(new Timer<>(now.steadyMs(), new MarkersDue(transaction.id())));
             } else if (transaction.isOngoing()) {
                 Transaction withDeadline = transaction.withDeadline(now.steadyMs() + remainingMs(transaction, now));
                 changes.add(new InMemory(withDeadline));
@@ -206,7 +214,7 @@ final class TransactionCoordinatorShard implements CoordinatorShard<TransactionS
             }
         }
         timers.add(nextExpiryCheck(now));
-        return new CoordinatorResult<>(changes, replies, timers, false);
+        return new CoordinatorResult<>(changes, List.of(), timers, false);
     }
 
     private static long remainingMs(Transaction ongoing, Timestamps now) {

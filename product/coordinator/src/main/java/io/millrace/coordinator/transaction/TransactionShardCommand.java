@@ -71,7 +71,7 @@ sealed interface TransactionShardCommand {
     /** Aborts the transaction if it is still open after its timeout. If it has ended, its partitions are no longer expected. */
     record TimeoutDue(String id) implements TransactionShardCommand {}
 
-    /** Writes markers again after the append that completed the transaction has failed. */
+    /** Writes markers again after the shard was loaded, or after the append that completed the transaction has failed. */
     record MarkersDue(String id) implements TransactionShardCommand {}
 
     /** Removes transactional ids that were not used for a long time. */

@@ -347,7 +347,9 @@ class LostObjectsTest {
         awaitPoint(broker);
         for (String topic : topics) {
             damage(localSegment(topic, 0));
-            assertThat(broker.run("cluster verify --topic " + topic)).contains("All damaged records are repaired");
+            // The next restore point may find the damage first.
+            assertThat(broker.run("cluster verify --topic " + topic))
+                    .containsAnyOf("All damaged records are repaired", "All records are intact");
             assertThat(broker.read(topic)).isEqualTo(records(3));
         }
     }

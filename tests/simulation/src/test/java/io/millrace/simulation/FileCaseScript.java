@@ -25,8 +25,8 @@ final class FileCaseScript {
 
     private static final long RARE_FILE_NANOS_MAX = 6 * Timeline.SECONDS;
 
-    /** Some files, and their older versions, exist only after a restart or a longer time. */
-    private static final int ROUNDS_MAX = 10;
+    /** Some files, and their older versions, exist only after a restart or a longer time. A temporary file rarely keeps its bytes in a crash. */
+    private static final int ROUNDS_MAX = 60;
 
     private final Simulation simulation;
     private final Cluster cluster;

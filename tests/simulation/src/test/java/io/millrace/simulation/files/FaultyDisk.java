@@ -176,7 +176,8 @@ public final class FaultyDisk {
                 boolean isUnprotected = batch >= 0 && at - batch < RecordBatchFormat.MAGIC;
                 int chosen = isUnprotected ? batch + RecordBatchFormat.LENGTH + random.nextInt(Integer.BYTES) : at;
                 after[Math.min(chosen, after.length - 1)] ^= (byte) (1 << random.nextInt(Byte.SIZE));
-                yield after;
+                // Behind earlier damage, the start of the batch is not known.
+                yield batch >= 0 && batch == startOfBatch(before, before.length) ? before : after;
             }
             case ZEROED_SECTOR -> {
                 int from = at - at % SECTOR_BYTES;

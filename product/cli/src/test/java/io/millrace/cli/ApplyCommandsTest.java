@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.server.BrokerServer;
@@ -12,6 +13,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -327,7 +329,16 @@ class ApplyCommandsTest {
         var first = InProcessCommands.broker(files.resolve("first"), abrupt);
         try (var second =
                 InProcessCommands.broker(files.resolve("second"), Map.of("join", InProcessCommands.address(first)))) {
-            try (first) {
+            try (first;
+                    Admin admin = Admin.create(Map.of("bootstrap.servers", InProcessCommands.address(first)))) {
+                // Only a voter finds out that the quorum has no leader.
+                await().atMost(Duration.ofMinutes(1))
+                        .until(() -> admin.describeMetadataQuorum()
+                                        .quorumInfo()
+                                        .get()
+                                        .voters()
+                                        .size()
+                                == 2);
                 InProcessCommands.of(second).run("apply", file);
             }
 

@@ -46,6 +46,9 @@ final class FutureLog {
     private volatile @Nullable SegmentedLog log;
     private long unflushedBytes;
 
+    /** The offset before which a segment ends with a gap, 0 if none does. */
+    private long skippedTo;
+
     FutureLog(SegmentedLog source, LogDirWorkers target, Path path) {
         this.source = source;
         this.target = target;
@@ -171,6 +174,7 @@ final class FutureLog {
 
     /** See {@link LogWriter#skipTo}. */
     CompletableFuture<?> skipTo(long offset) {
+        skippedTo = offset;
         return opened().runWithWriter(writer -> writer.skipTo(offset));
     }
 
@@ -219,6 +223,8 @@ final class FutureLog {
         }
         disk.rename(path, renamed);
         disk.syncDirectory(volume.topics());
+        // If the topic is no longer compacted, a check would take the gap for lost records.
+        volume.cleanedOffsets().hasGapsBefore(source.partition(), skippedTo);
         SegmentedLog open = SegmentedLog.load(target, source.partition(), source.config(), renamed, point);
         if (open.end().offset() != source.end().offset()) {
             throw new IOException(renamed + " ends at offset " + open.end().offset() + ", but its source at "

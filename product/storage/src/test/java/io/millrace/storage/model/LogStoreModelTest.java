@@ -33,6 +33,12 @@ class LogStoreModelTest {
                 .isGreaterThan(SEEDS);
     }
 
+    /** Moves a log that ends with a gap, and whose topic is no longer compacted. */
+    @Test
+    void behavesLikeItsModelInARunThatHasFoundAFault() {
+        run(829_020);
+    }
+
     /** Runs a seed, and returns how many records compaction has removed. */
     private static int run(long seed) {
         ModelRun run = null;

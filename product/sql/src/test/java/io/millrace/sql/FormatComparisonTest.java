@@ -90,7 +90,8 @@ class FormatComparisonTest {
                         .as("%s with -Dseed=%d", query, SEED)
                         .isNotEmpty()
                         .isEqualTo(rows(reference, query));
-                assertThat(topics.warnings).isEmpty();
+                // With some seeds, the few coupons look like numbers.
+                assertThat(topics.warnings).allMatch(warning -> warning.contains("value.coupon is text with numbers"));
             }
         }
     }

@@ -359,6 +359,21 @@ class ShardRuntimeTest {
     }
 
     @Test
+    void appendsChangesOfATimerThatFiresAtTheEndOfATurn() {
+        lead();
+        unchecked.add(setLater("a", 1000));
+        world.settle();
+        log.behave(Behaviour.COMMIT_AT_ONCE);
+
+        // The reply is sent after the turn's append, and the timer becomes due just then.
+        CompletableFuture<Void> due = set("b", "1").thenRun(() -> world.advance(1000));
+        world.settle();
+
+        assertThat(due).isCompleted();
+        assertThat(log.batches(0)).isEqualTo(2);
+    }
+
+    @Test
     void firesAtTheNewDeadlineAfterItHasMoved() {
         lead();
         unchecked.add(setLater("a", 1000));

@@ -31,6 +31,8 @@ public final class SimulatedLog implements ShardLog {
     public enum Behaviour {
         /** Written and committed. */
         COMMIT,
+        /** Committed before the call returns. */
+        COMMIT_AT_ONCE,
         /** Waits until the test calls {@link #release}. */
         HOLD,
         /** Rejected with NOT_ENOUGH_REPLICAS. */
@@ -61,6 +63,8 @@ public final class SimulatedLog implements ShardLog {
         PendingAppend append = new PendingAppend(shard, leaderEpoch, batch, future);
         if (behaviour == Behaviour.HOLD) {
             held.add(append);
+        } else if (behaviour == Behaviour.COMMIT_AT_ONCE) {
+            complete(append, behaviour);
         } else {
             Behaviour outcome = behaviour;
             world.execute(() -> complete(append, outcome));
@@ -88,7 +92,7 @@ public final class SimulatedLog implements ShardLog {
         }
         hasUnknownOutcome |= outcome == Behaviour.LOSE_ANSWER || outcome == Behaviour.LOSE_BATCH;
         switch (outcome) {
-            case COMMIT -> future.complete(store(append));
+            case COMMIT, COMMIT_AT_ONCE -> future.complete(store(append));
             case REFUSE -> future.completeExceptionally(new NotAppendedException(Errors.NOT_ENOUGH_REPLICAS));
             case REFUSE_LATE -> future.completeExceptionally(new NotAppendedException(Errors.INVALID_TXN_STATE));
             case LOSE_ANSWER -> {

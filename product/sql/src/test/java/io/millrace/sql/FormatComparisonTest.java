@@ -36,6 +36,11 @@ class FormatComparisonTest {
     private static final JsonMapper JSON = new JsonMapper();
     private static final List<String> NAMES =
             List.of("tea", "Tea", "", "a\"b\\c", "é😀", "line\nbreak", "10", "9", "null");
+
+    /** Only a few orders have a coupon. If most of those were numbers, sorting them as text would cause a warning. */
+    private static final List<String> COUPONS =
+            NAMES.stream().filter(name -> !name.matches("\\d+")).toList();
+
     private static final List<String> QUERIES = List.of(
             "SELECT value.* FROM orders",
             "SELECT column_name, column_type FROM (DESCRIBE SELECT value.* FROM orders)",
@@ -90,8 +95,7 @@ class FormatComparisonTest {
                         .as("%s with -Dseed=%d", query, SEED)
                         .isNotEmpty()
                         .isEqualTo(rows(reference, query));
-                // With some seeds, the few coupons look like numbers.
-                assertThat(topics.warnings).allMatch(warning -> warning.contains("value.coupon is text with numbers"));
+                assertThat(topics.warnings).isEmpty();
             }
         }
     }
@@ -129,7 +133,7 @@ class FormatComparisonTest {
         var items = order.putArray("items");
         random.ints(random.nextInt(3))
                 .forEach(n -> items.addObject().put("sku", name(random)).put("n", n));
-        return version == 1 ? order : order.put("coupon", name(random));
+        return version == 1 ? order : order.put("coupon", COUPONS.get(random.nextInt(COUPONS.size())));
     }
 
     private static String name(Random random) {

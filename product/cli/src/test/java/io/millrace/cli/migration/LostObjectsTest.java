@@ -345,12 +345,14 @@ class LostObjectsTest {
             produce(broker, topic, 0, 3);
         }
         awaitPoint(broker);
+        bucket.stop(broker);
+        // The restarted broker takes no restore point, so only `cluster verify` can find the damage.
+        LocalCluster restarted = bucket.start("a");
         for (String topic : topics) {
+            assertThat(restarted.read(topic)).isEqualTo(records(3));
             damage(localSegment(topic, 0));
-            // The next restore point may find the damage first.
-            assertThat(broker.run("cluster verify --topic " + topic))
-                    .containsAnyOf("All damaged records are repaired", "All records are intact");
-            assertThat(broker.read(topic)).isEqualTo(records(3));
+            assertThat(restarted.run("cluster verify --topic " + topic)).contains("All damaged records are repaired");
+            assertThat(restarted.read(topic)).isEqualTo(records(3));
         }
     }
 }

@@ -15,8 +15,8 @@ import java.util.NavigableSet;
 import java.util.Set;
 
 /**
- * Combines the records that say which files a log should have: its entry in the checkpoint, its {@link SealedSegments}, and the
- * progress of compaction. Any one of them may be missing or outdated.
+ * Combines the records that say which files a log should have: its entry in the checkpoint, its {@link SealedSegments}, its
+ * time indexes, and the progress of compaction. Any one of them may be missing or outdated.
  */
 final class ExpectedFiles {
     private final SealedSegments saved;
@@ -24,8 +24,13 @@ final class ExpectedFiles {
     private final Checkpoint.Point point;
     private final long compactedTo;
 
-    /** @param bases the base offsets of the segments that exist */
-    ExpectedFiles(Checkpoint.Point entry, SealedSegments saved, long compactedTo, NavigableSet<Long> bases) {
+    /** @param bases the base offsets of the segments that exist, and {@code timeIndexes} those of the time indexes */
+    ExpectedFiles(
+            Checkpoint.Point entry,
+            SealedSegments saved,
+            long compactedTo,
+            NavigableSet<Long> bases,
+            NavigableSet<Long> timeIndexes) {
         this.saved = saved;
         this.listed = saved.unchangedBy(compactedTo);
         // A list from before a truncation must neither delete a segment nor claim records.
@@ -34,7 +39,9 @@ final class ExpectedFiles {
         boolean endsAtSegment = bases.contains(listedEnd);
         boolean keepsSegments = bases.headSet(saved.start().localOffset(), true).size() <= 1;
         this.compactedTo = endsAtSegment ? Math.max(compactedTo, saved.compactedTo()) : compactedTo;
-        this.point = entry.expecting(entry.expected().atLeast(endsAtSegment ? listedEnd : -1))
+        // An index before the first segment shows lost records also if no checkpoint has described the log yet.
+        long indexedEnd = !bases.isEmpty() && timeIndexes.lower(bases.first()) != null ? bases.first() : -1;
+        this.point = entry.expecting(entry.expected().atLeast(indexedEnd).atLeast(endsAtSegment ? listedEnd : -1))
                 .startingAt(
                         keepsSegments
                                 ? entry.start()
@@ -75,7 +82,7 @@ final class ExpectedFiles {
         return listed;
     }
 
-    /** The checkpoint's entry, with what the list knows beyond it. */
+    /** The checkpoint's entry, with what the list and the time indexes add to it. */
     Checkpoint.Point point() {
         return point;
     }

@@ -57,7 +57,7 @@ public final class LogLoader {
     private final List<Segment> segments = new ArrayList<>();
     private final Set<Long> transactionIndexes = new TreeSet<>();
     private ExpectedFiles expected =
-            new ExpectedFiles(Checkpoint.NOTHING_KNOWN, SealedSegments.NONE, 0, new TreeSet<>());
+            new ExpectedFiles(Checkpoint.NOTHING_KNOWN, SealedSegments.NONE, 0, new TreeSet<>(), new TreeSet<>());
     private Set<Long> damagedEnds = Set.of();
     private final List<Segment> wrongTransactions = new ArrayList<>();
     private IndexGap gap = IndexGap.NONE;
@@ -226,15 +226,13 @@ public final class LogLoader {
     private Checkpoint.Point compareFiles(
             Checkpoint.Point entry, SealedSegments saved, List<String> names, NavigableSet<Long> bases)
             throws IOException {
-        // An index before the first segment shows lost records also if no checkpoint has described the log yet.
-        boolean hasEarlierIndex = !bases.isEmpty()
-                && SegmentName.offsetsOf(names, SegmentName.TIME_INDEX).lower(bases.first()) != null;
+        NavigableSet<Long> timeIndexes = SegmentName.offsetsOf(names, SegmentName.TIME_INDEX);
         expected = new ExpectedFiles(
-                entry.startingAt(raised(entry.start(), StartMark.offsetIn(names)))
-                        .expecting(entry.expected().atLeast(hasEarlierIndex ? bases.first() : -1)),
+                entry.startingAt(raised(entry.start(), StartMark.offsetIn(names))),
                 saved,
                 volume.cleanedOffsets().changedTo(partition),
-                bases);
+                bases,
+                timeIndexes);
         volume.cleanedOffsets().restore(partition, expected.compactedTo());
         long lastBase = entry.recoveryPoint().segmentBaseOffset();
         if (entry.recoveryPoint().position() == 0
@@ -252,7 +250,7 @@ public final class LogLoader {
                 ? volume.cleanedOffsets().compactedSegments(partition)
                 : List.of();
         damagedEnds = new LostSegments(volume, path, expected.point(), expected.listed(), gapsBefore)
-                .mark(names, bases, unlisted);
+                .mark(bases, timeIndexes, unlisted);
         bases.addAll(damagedEnds);
         return expected.point();
     }

@@ -55,15 +55,15 @@ final class LostSegments {
     /**
      * Returns the base offsets of the segments whose end is damaged, including those that it has created.
      *
-     * @param names the files of the log, and {@code bases} the segments among them
+     * @param bases the base offsets of the segments that exist, and {@code timeIndexes} those of the time indexes
      * @param unlisted the segments that a compaction has left, if the list is missing or older
      */
-    Set<Long> mark(List<String> names, NavigableSet<Long> bases, List<Long> unlisted) throws IOException {
+    Set<Long> mark(NavigableSet<Long> bases, Set<Long> timeIndexes, List<Long> unlisted) throws IOException {
         if (bases.isEmpty() || point.flushedOffset() <= point.start().localOffset()) {
             return damaged;
         }
         listed.values().forEach(each -> expected.addAll(List.of(each.baseOffset(), each.endOffset())));
-        expected.addAll(SegmentName.offsetsOf(names, SegmentName.TIME_INDEX));
+        expected.addAll(timeIndexes);
         expected.addAll(unlisted);
         expected.add(point.recoveryPoint().segmentBaseOffset());
         expected.removeIf(base -> base < 0 || base >= point.flushedOffset());

@@ -38,6 +38,9 @@ import org.slf4j.LoggerFactory;
 public final class ProducerLoader {
     private static final Logger LOG = LoggerFactory.getLogger(ProducerLoader.class);
 
+    /** As a log start, this makes {@link #passGap} keep all producers: no damage is before offset 0. */
+    private static final long KEEP_PRODUCERS = 0;
+
     private final Volume volume;
     private final Disk disk;
     private final Path path;
@@ -125,8 +128,8 @@ public final class ProducerLoader {
      */
     public static List<LogProducer> producersAt(Volume volume, LogState log, long offset) throws IOException {
         List<Segment> segments = log.segments().all();
-        ProducerLoader loader =
-                temporary(volume, log.path(), segments, 0, log.end().offset());
+        ProducerLoader loader = temporary(
+                volume, log.path(), segments, KEEP_PRODUCERS, log.end().offset());
         long first = segments.getFirst().baseOffset();
         long reliable = Math.max(first, Math.min(offset, log.incompleteProducersFrom()));
         long from = loader.readNewestSnapshot(
@@ -134,7 +137,7 @@ public final class ProducerLoader {
         for (int i = log.segments().floor(from);
                 i < segments.size() && segments.get(i).baseOffset() < offset;
                 i++) {
-            loader.replay(i, from, offset, _ -> {});
+            loader.replaySegment(i, from, offset, _ -> {});
         }
         return loader.producers.active();
     }
@@ -285,7 +288,7 @@ public final class ProducerLoader {
             Segment segment = segments.get(i);
             if (endOf(i) > Math.max(from, segment.baseOffset())) {
                 TransactionIndex index = segment.transactions();
-                List<LogDamage> found = replay(i, from, Long.MAX_VALUE, aborted -> {
+                List<LogDamage> found = replaySegment(i, from, Long.MAX_VALUE, aborted -> {
                     if (aborted.lastOffset() >= indexFrom) {
                         index.add(disk, aborted);
                     }
@@ -315,7 +318,7 @@ public final class ProducerLoader {
      */
     private void replayWhole(int index, long from, Aborts aborts) throws IOException {
         if (endOf(index) > from) {
-            replay(index, from, Long.MAX_VALUE, aborts);
+            replaySegment(index, from, Long.MAX_VALUE, aborts);
         }
         if (incompleteFrom != IncompleteProducers.NONE) {
             throw new CorruptRecordException("producers and transactions cannot be read while the batch at offset "
@@ -324,7 +327,7 @@ public final class ProducerLoader {
     }
 
     /** Applies the intact batches of one segment between two offsets. Returns the damage that it has found. */
-    private List<LogDamage> replay(int index, long from, long to, Aborts aborts) throws IOException {
+    private List<LogDamage> replaySegment(int index, long from, long to, Aborts aborts) throws IOException {
         Segment segment = segments.get(index);
         long next = from;
         try (IntactBatches batches = IntactBatches.from(disk, segment, from, endOf(index))) {

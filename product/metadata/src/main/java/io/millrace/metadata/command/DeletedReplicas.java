@@ -51,15 +51,15 @@ final class DeletedReplicas {
     /** Cancels a reassignment, unless the partition depends on a replica that it adds. */
     private static PartitionImage withoutReassignment(PartitionImage partition, int featureLevel) {
         List<Integer> adding = partition.reassignment().adding();
+        if (!partition.isReassigning() || !partition.hasLeader() || adding.contains(partition.leader())) {
+            return partition;
+        }
         List<Integer> replicas = without(partition.replicas(), adding);
         // Records may have been acknowledged with the copy of an added replica in the place of an original one.
         boolean needsAddedCopy = featureLevel >= FeatureLevel.RESTORED_MOVES
                 && !partition.inSync().containsAll(replicas)
                 && !Collections.disjoint(adding, complete(partition));
-        if (!partition.isReassigning()
-                || !partition.hasLeader()
-                || adding.contains(partition.leader())
-                || needsAddedCopy) {
+        if (needsAddedCopy) {
             return partition;
         }
         Recovery recovery = partition.recovery();

@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.DescribeUserScramCredentialsRequestData;
 import org.apache.kafka.common.message.ProduceRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -29,6 +30,11 @@ public final class ErrorMapping {
             return Errors.KAFKA_STORAGE_ERROR;
         }
         return Errors.forException(cause);
+    }
+
+    /** Whether work on a log has failed because its topic was deleted, or its replica moved away. That needs no warning. */
+    public static boolean isLogDeleted(Throwable failure) {
+        return cause(failure) instanceof UnknownTopicOrPartitionException;
     }
 
     /** Removes the wrappers that futures add to an exception. */

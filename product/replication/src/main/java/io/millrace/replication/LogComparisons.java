@@ -3,6 +3,7 @@ package io.millrace.replication;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.replication.comparison.FollowerLog;
 import io.millrace.replication.comparison.Verdict;
 import io.millrace.replication.follower.ReplicationEnvironment;
@@ -104,7 +105,7 @@ final class LogComparisons {
 
     private void end(Partition partition, int leaderEpoch, Verdict verdict, CompletableFuture<?> change) {
         var _ = change.whenComplete((_, failure) -> {
-            if (failure != null && !closed) {
+            if (failure != null && !closed && !ErrorMapping.isLogDeleted(failure)) {
                 LOG.warn(
                         "{}: cannot prepare the log for leading; retrying. {}",
                         partition.id().topicPartition(),

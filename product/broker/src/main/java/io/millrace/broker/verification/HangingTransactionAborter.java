@@ -4,6 +4,7 @@ import io.millrace.broker.verification.TransactionLookup.TransactionPartition;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.RecordImport;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.replication.Replicas;
@@ -20,6 +21,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -118,9 +120,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
             throws ExecutionException, InterruptedException {
         Set<HangingTransaction> open = new HashSet<>();
         for (Partition partition : partitionsWithOpenTransactions()) {
-            PartitionLog log = partition.logIfOpen();
-            for (LogProducer producer :
-                    log == null ? List.<LogProducer>of() : log.producers().get()) {
+            for (LogProducer producer : producersOf(partition.logIfOpen())) {
                 if (producer.transactionStart() >= 0
                         && producer.lastActiveMs() <= lastActiveMsMax
                         && producer.producerId()
@@ -131,6 +131,19 @@ public final class HangingTransactionAborter implements AutoCloseable {
             }
         }
         return open;
+    }
+
+    /** Returns no producers for a log that was deleted meanwhile, so that the check goes on with the other logs. */
+    private static List<LogProducer> producersOf(@Nullable PartitionLog log)
+            throws ExecutionException, InterruptedException {
+        try {
+            return log == null ? List.of() : log.producers().get();
+        } catch (ExecutionException e) {
+            if (ErrorMapping.isLogDeleted(e)) {
+                return List.of();
+            }
+            throw e;
+        }
     }
 
     /**
@@ -173,7 +186,7 @@ public final class HangingTransactionAborter implements AutoCloseable {
                     producer.epoch(),
                     producer.transactionStart(),
                     (nowMs - producer.lastActiveMs()) / 1000);
-        } else {
+        } else if (transaction.partition().check(-1) == Errors.NONE) { // else it was deleted or has a new leader
             LOG.warn(
                     "{}: cannot abort a hung transaction: {}. The next check tries again",
                     transaction.partition().id(),

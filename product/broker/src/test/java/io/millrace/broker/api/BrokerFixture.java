@@ -27,6 +27,7 @@ import io.millrace.storage.LogConfig.Compaction;
 import io.millrace.storage.LogSlice;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.store.LogDirectories;
@@ -169,6 +170,11 @@ public final class BrokerFixture implements AutoCloseable {
     public void configure(String topic, Map<String, String> configs) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
         cluster.apply(new ChangeConfigs(List.of(new ConfigChange(resource, configs, List.of()))));
+    }
+
+    /** Deletes a log under its partition, as a deletion of the topic does while a task still holds the log. */
+    public void delete(PartitionLog log) {
+        logs.delete(log.partition()).join();
     }
 
     public Partition partition(String topic, int index) {

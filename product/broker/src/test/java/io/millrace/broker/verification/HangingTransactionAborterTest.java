@@ -70,7 +70,7 @@ class HangingTransactionAborterTest {
                 TRANSACTION_MS_MAX);
         broker.create("t", 1);
         broker.create(Topic.TRANSACTION_STATE_TOPIC_NAME, 1);
-        produce(0);
+        produce("t", 0);
     }
 
     @AfterEach
@@ -103,14 +103,14 @@ class HangingTransactionAborterTest {
         }
     }
 
-    private void produce(int sequence) throws Exception {
+    private void produce(String topic, int sequence) throws Exception {
         ByteBuffer batch = BrokerFixture.copy(MemoryRecords.withTransactionalRecords(
                         Compression.NONE, PRODUCER, (short) 0, sequence, new SimpleRecord(new byte[1]))
                 .buffer());
         var produced = broker.sendAsync(
                 broker.produceHandler(),
                 11,
-                BrokerFixture.produceRequest("t", 0, batch).setTransactionalId("tx"));
+                BrokerFixture.produceRequest(topic, 0, batch).setTransactionalId("tx"));
         if (sequence == 0) {
             broker.coordinators.next().respond(Errors.NONE);
         }
@@ -135,6 +135,18 @@ class HangingTransactionAborterTest {
         aborter.check(System.currentTimeMillis() + HANGING_MS);
         assertThat(isOpen()).isTrue();
         aborter.check(System.currentTimeMillis() + HANGING_MS);
+
+        assertThat(isOpen()).isFalse();
+        assertThat(aborter.abortedCount()).isEqualTo(1);
+    }
+
+    @Test
+    void abortsOtherTransactionsIfALogIsDeletedDuringTheCheck() throws Exception {
+        broker.create("deleted", 1);
+        produce("deleted", 0);
+        broker.delete(Objects.requireNonNull(broker.partition("deleted", 0).logIfOpen()));
+
+        checkTwice(HANGING_MS);
 
         assertThat(isOpen()).isFalse();
         assertThat(aborter.abortedCount()).isEqualTo(1);
@@ -187,7 +199,7 @@ class HangingTransactionAborterTest {
     @Test
     void keepsTransactionsWhoseProducerBecomesActiveAgain() throws Exception {
         aborter.check(System.currentTimeMillis() + HANGING_MS);
-        produce(1);
+        produce("t", 1);
         aborter.check(System.currentTimeMillis() + HANGING_MS);
 
         assertThat(isOpen()).isTrue();

@@ -205,7 +205,9 @@ final class PartitionUploads {
         if (stopped) {
             return;
         }
-        if (failure != null && !(ErrorMapping.cause(failure) instanceof NotLeaderOrFollowerException)) {
+        if (failure != null
+                && !(ErrorMapping.cause(failure) instanceof NotLeaderOrFollowerException)
+                && !ErrorMapping.isLogDeleted(failure)) {
             attempts.failed(services.uploadFailures.add(partition.id().topicPartition(), failure));
         }
         isBusy = true;

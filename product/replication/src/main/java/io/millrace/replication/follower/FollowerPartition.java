@@ -18,7 +18,6 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -357,7 +356,7 @@ final class FollowerPartition {
             var _ = partition.advanceLogStart(leaderLogStart).whenComplete((_, failure) -> {
                 if (failure == null) {
                     fetcher.fetch(this);
-                } else if (ErrorMapping.cause(failure) instanceof UnknownTopicOrPartitionException) {
+                } else if (ErrorMapping.isLogDeleted(failure)) {
                     LOG.debug("{}: deleted before its log start could advance", partition.id());
                 } else {
                     LOG.warn(

@@ -2,6 +2,7 @@ package io.millrace.replication.partition;
 
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.replication.comparison.Verdict;
 import io.millrace.replication.partition.PartitionEffect.Acknowledge;
 import io.millrace.replication.partition.PartitionEffect.AnnounceChange;
@@ -363,7 +364,7 @@ final class PartitionShell implements LogListener {
 
     private void forgetLostEnd() {
         var _ = openLog().forgetLostEnd().whenComplete((_, failure) -> {
-            if (failure != null) {
+            if (failure != null && !ErrorMapping.isLogDeleted(failure)) {
                 LOG.warn(
                         "{}: cannot record that the log is complete again: {}",
                         id.topicPartition(),

@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.FencedLeaderEpochException;
+import org.apache.kafka.common.errors.NotLeaderOrFollowerException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -103,7 +104,8 @@ public final class LogRestarts {
         long now = nanoTime.getAsLong();
         long due = nextWarningNanos.get();
         boolean warns = !closed
-                && !(cause instanceof FencedLeaderEpochException)
+                && !(cause instanceof FencedLeaderEpochException || cause instanceof NotLeaderOrFollowerException)
+                && !ErrorMapping.isLogDeleted(cause)
                 && now - due >= 0
                 && nextWarningNanos.compareAndSet(due, now + WARNING_INTERVAL_NANOS);
         LOG.atLevel(warns ? Level.WARN : Level.DEBUG)

@@ -1,5 +1,6 @@
 package io.millrace.storage.move;
 
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.append.LogDirWorkers;
@@ -195,7 +196,9 @@ public final class LogDirMove {
         if (ending) {
             finish();
         } else if (!hasFailedDirectory()) {
-            LOG.warn("Cannot move {} to {}", partition(), target.volume().path(), failure);
+            if (!ErrorMapping.isLogDeleted(failure)) {
+                LOG.warn("Cannot move {} to {}", partition(), target.volume().path(), failure);
+            }
             cancelled = true;
         }
     }

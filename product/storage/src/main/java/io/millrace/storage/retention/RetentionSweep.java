@@ -114,12 +114,14 @@ public final class RetentionSweep {
 
     private static CompletableFuture<?> logged(SegmentedLog log, CompletableFuture<?> applied) {
         return applied.whenComplete((_, failure) -> {
-            if (failure != null
-                    && !(ErrorMapping.cause(failure) instanceof ReplicaNotAvailableException)) { // else it is paused
-
+            if (failure != null && !isPaused(failure) && !ErrorMapping.isLogDeleted(failure)) {
                 LOG.warn("Cannot apply retention to {} now", log.partition(), failure);
             }
         });
+    }
+
+    private static boolean isPaused(Throwable failure) {
+        return ErrorMapping.cause(failure) instanceof ReplicaNotAvailableException;
     }
 
     private void sweepClosed(Volume volume, List<CompletableFuture<?>> pending) {

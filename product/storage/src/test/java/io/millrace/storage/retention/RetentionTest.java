@@ -2,6 +2,10 @@ package io.millrace.storage.retention;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend;
@@ -25,6 +29,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class RetentionTest {
     private static final Path DATA = Path.of("/data");
@@ -35,11 +40,20 @@ class RetentionTest {
     private SimDisk disk = new SimDisk(() -> nowMs, random);
     private ManualWorkers workers = new ManualWorkers();
 
+    /** Runs once, when the store next reads the clock. */
+    private Runnable onClockRead = () -> {};
+
+    private Instant now() {
+        Runnable action = onClockRead;
+        onClockRead = () -> {};
+        action.run();
+        return Instant.ofEpochMilli(nowMs);
+    }
+
     private DiskLogStore open(LogConfig config) throws IOException {
         configured = config;
-        LogStoreConfig storeConfig = LogStoreConfig.of(DATA)
-                .withClock(() -> Instant.ofEpochMilli(nowMs))
-                .withConfigs(log -> Optional.of(configured));
+        LogStoreConfig storeConfig =
+                LogStoreConfig.of(DATA).withClock(this::now).withConfigs(log -> Optional.of(configured));
         return DiskLogStore.open(storeConfig, disk, workers, PreviousLogDirs.NONE);
     }
 
@@ -77,6 +91,30 @@ class RetentionTest {
 
         assertThat(log.logStartOffset()).isEqualTo(2);
         assertThat(log.end().offset()).isEqualTo(5);
+    }
+
+    @Test
+    void logsNoWarningIfTheLogIsDeletedDuringASweep() throws Exception {
+        LogConfig config = TestConfigs.retention(1 << 20, 1_000, -1);
+        DiskLogStore store = open(config);
+        append(store.open(TestStore.EVENTS, config).join(), 8_000);
+        ListAppender<ILoggingEvent> logged = new ListAppender<>();
+        logged.start();
+        Logger logger = (Logger) LoggerFactory.getLogger(RetentionSweep.class);
+        logger.addAppender(logged);
+        logger.setLevel(Level.WARN);
+        onClockRead = () -> {
+            var _ = store.delete(TestStore.EVENTS);
+        };
+        try {
+            applyRetention(store);
+
+            assertThat(store.stored()).isEmpty();
+            assertThat(logged.list).isEmpty();
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(logged);
+        }
     }
 
     @Test

@@ -266,6 +266,27 @@ class DeletedTopicOffsetsTest {
         assertThat(fetchAll()).isEqualTo(Map.of(name, expected));
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, 8", "false, 5"})
+    void keepsAWaitingOffsetIfANewTopicTakesItsOldName(boolean commits, long expected) {
+        commit(5);
+        topics.restore(topics.keep("t", 0), "renamed");
+        OffsetCommitRequestData request = SimulatedProducer.offsets("g", 0, 8);
+        request.topics().getFirst().setName("renamed").setTopicId(topics.id("renamed"));
+        commitInTransaction(request);
+        notifyCoordinator("t");
+        assertThat(fetchAll()).isEqualTo(Map.of("renamed", 5L));
+        topics.create("t", 1);
+        commit(1);
+
+        endTransaction(commits);
+
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 1L, "renamed", expected));
+        world.advance(2_000);
+        failOver(2);
+        assertThat(fetchAll()).isEqualTo(Map.of("t", 1L, "renamed", expected));
+    }
+
     @Test
     void deletesAnOffsetWithoutTopicIdAfterATransactionOfTheNewTopic() {
         var _ = groups.commitOffsets(CLIENT, SimulatedProducer.offsets("g", 0, 5));

@@ -94,7 +94,8 @@ public final class DeletedTopicOffsets {
         if (name == null) {
             removed.add(key);
         } else if (!name.equals(key.topic())) {
-            if (move(key, value, new OffsetCommitKey(key.group(), name, key.partition()), id)) {
+            OffsetCommitKey to = new OffsetCommitKey(key.group(), name, key.partition());
+            if (move(key, value, to, id) || setAside(key, value, to, id)) {
                 removed.add(key);
             }
         } else if (!value.topicId().equals(id) && !value.topicId().equals(Uuid.ZERO_UUID) && mayChange(key)) {
@@ -125,18 +126,35 @@ public final class DeletedTopicOffsets {
     /** Never replaces a later commit for the same topic. Returns false if the move has to wait for a transaction. */
     private boolean move(OffsetCommitKey from, OffsetCommitValue original, OffsetCommitKey to, Uuid id) {
         OffsetCommitValue value = withTopicId(original, id);
-        OffsetCommitValue present = moved.containsKey(to)
-                ? moved.get(to)
-                : store.offset(to.group(), new TopicPartition(to.topic(), to.partition()));
-        if (present == null
-                || !topicId(image, to.topic(), present).equals(id)
-                || (!present.equals(value) && isLater(from, original, to, present))) {
+        OffsetCommitValue present = offsetOfTopic(to, id);
+        if (present == null || (!present.equals(value) && isLater(from, original, to, present))) {
             if (!mayChange(to)) {
                 return false;
             }
             moved.put(to, value);
         }
         return true;
+    }
+
+    /**
+     * Moves an offset that waits for a transaction to its {@link KeptTopicName}, where a commit for a new topic with the old name cannot
+     * replace it. Returns false if the restored topic has an offset already, because {@link #isLater} then needs the old name.
+     */
+    private boolean setAside(OffsetCommitKey from, OffsetCommitValue value, OffsetCommitKey to, Uuid id) {
+        List<Deletion> deletions = image.deleted().deletionsOf(id);
+        if (KeptTopicName.matches(from.topic()) || deletions.isEmpty() || offsetOfTopic(to, id) != null) {
+            return false;
+        }
+        String keptName = KeptTopicName.of(deletions.getLast().topicId());
+        return move(from, value, new OffsetCommitKey(from.group(), keptName, from.partition()), id);
+    }
+
+    /** The offset under a key after the moves so far. Null if there is none, or if it belongs to another topic. */
+    private @Nullable OffsetCommitValue offsetOfTopic(OffsetCommitKey key, Uuid id) {
+        OffsetCommitValue value = moved.containsKey(key)
+                ? moved.get(key)
+                : store.offset(key.group(), new TopicPartition(key.topic(), key.partition()));
+        return value != null && topicId(image, key.topic(), value).equals(id) ? value : null;
     }
 
     /**

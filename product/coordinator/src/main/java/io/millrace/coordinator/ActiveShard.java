@@ -30,7 +30,7 @@ final class ActiveShard<C, R> {
     /** Delay before timers fire again whose changes were undone by a failed append. */
     private static final long RETRY_MS = 500;
 
-    /** Delay before a timer fires again whose changes the budget had no room for. */
+    /** Delay before a timer fires again whose changes did not fit the budget or a batch. */
     private static final long POSTPONED_MS = 10_000;
 
     /** Commands can name thousands of topics. */
@@ -91,7 +91,20 @@ final class ActiveShard<C, R> {
 
     /** Executes a command of the broker's own, which gets no reply. */
     void execute(C command, Timestamps now) {
+        logFailure(command, tryExecute(command, List.of(), now));
+    }
+
+    /** Nothing else repeats the command of a timer, so it waits for a higher {@code max.message.bytes} if it needs one. */
+    private void executeTimer(C command, Timestamps now) {
         Errors error = tryExecute(command, List.of(), now);
+        if (error == Errors.RECORD_LIST_TOO_LARGE) {
+            tryLater(command, now);
+        } else {
+            logFailure(command, error);
+        }
+    }
+
+    private void logFailure(C command, Errors error) {
         if (error != Errors.NONE) {
             LOG.error("{}: Cannot execute {}: {}", name, abbreviate(command.toString()), error);
         }
@@ -151,8 +164,12 @@ final class ActiveShard<C, R> {
 
     private Errors postpone(C command, Admission admission, Timestamps now) {
         budget.limited("Postponed " + admission.subject());
-        timers.add(new Timer<>(now.steadyMs() + POSTPONED_MS, shard.postponed(command)));
+        tryLater(command, now);
         return Errors.NONE;
+    }
+
+    private void tryLater(C command, Timestamps now) {
+        timers.add(new Timer<>(now.steadyMs() + POSTPONED_MS, shard.postponed(command)));
     }
 
     /** Returns the undo mark before each change. */
@@ -307,7 +324,7 @@ final class ActiveShard<C, R> {
             if (command.isEmpty()) {
                 return;
             }
-            execute(command.get(), now);
+            executeTimer(command.get(), now);
         }
     }
 

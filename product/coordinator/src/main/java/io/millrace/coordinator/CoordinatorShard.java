@@ -34,7 +34,7 @@ public interface CoordinatorShard<C, R> {
         return Optional.empty();
     }
 
-    /** The command to try later, after the budget had no room for that of a timer. */
+    /** The command to try later, after the changes of a timer's command did not fit the budget or a batch. */
     default C postponed(C timerCommand) {
         return timerCommand;
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -21,8 +22,9 @@ class ShardRuntimeTest {
 
     private final SimulatedWorld world = new SimulatedWorld();
     private final SimulatedLog log = world.log();
+    private final AtomicInteger maxBatchBytes = new AtomicInteger(MAX_BATCH);
     private final ShardRuntime<Command, Put> runtime = new ShardRuntime<>(
-            2, new RegisterShard.Factory(), world.environment(), new ShardLimits(MAX_PENDING, () -> MAX_BATCH));
+            2, new RegisterShard.Factory(), world.environment(), new ShardLimits(MAX_PENDING, maxBatchBytes::get));
 
     /** Replies that the test does not check. */
     private final List<CompletableFuture<String>> unchecked = new ArrayList<>();
@@ -371,6 +373,26 @@ class ShardRuntimeTest {
 
         assertThat(due).isCompleted();
         assertThat(log.batches(0)).isEqualTo(2);
+    }
+
+    @Test
+    void firesATimerAgainWhoseRecordsDidNotFitABatch() {
+        lead();
+        String key = "k".repeat(500);
+        unchecked.add(setLater(key, 1000));
+        world.settle();
+        maxBatchBytes.set(200);
+        world.advance(1000);
+        CompletableFuture<String> tooLarge = get(key);
+        world.settle();
+
+        maxBatchBytes.set(MAX_BATCH);
+        world.advance(10_000);
+        CompletableFuture<String> raised = get(key);
+        world.settle();
+
+        assertThat(tooLarge).isCompletedWithValue("null");
+        assertThat(raised).isCompletedWithValue("fired");
     }
 
     @Test

@@ -18,8 +18,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Copies the end of a follower's log to an unknown log, before it is truncated below its high watermark. That happens if a leader has
@@ -48,16 +50,22 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Meta
         Uuid copyId = new Uuid(hash.getMostSignificantBits() >>> 1, hash.getLeastSignificantBits());
         return unknown.create(new TopicIdPartition(copyId, 0, id.topic()))
                 .thenCompose(copy -> copy(id, Math.max(from, copy.end().offset()), end, copy))
-                .whenComplete((_, failure) -> LOG.warn(
-                        "{}: {} the committed records of this replica at offsets {} to {}. {}",
-                        id.topicPartition(),
-                        isConflict ? "the leader lacks" : "fewer than two other replicas can replace",
-                        from,
-                        end - 1,
-                        failure == null
-                                ? "They are kept aside. To read them, run: millrace topic adopt " + copyId
-                                        + " --as NAME"
-                                : "The replica stays out of sync until they can be copied aside: " + failure));
+                .whenComplete((_, failure) -> LOG.atLevel(levelOf(id, failure))
+                        .log(
+                                "{}: {} the committed records of this replica at offsets {} to {}. {}",
+                                id.topicPartition(),
+                                isConflict ? "the leader lacks" : "fewer than two other replicas can replace",
+                                from,
+                                end - 1,
+                                failure == null
+                                        ? "They are kept aside. To read them, run: millrace topic adopt " + copyId
+                                                + " --as NAME"
+                                        : "The replica stays out of sync until they can be copied aside: " + failure));
+    }
+
+    /** A copy that fails because the replica was deleted meanwhile needs no warning. */
+    private Level levelOf(TopicIdPartition id, @Nullable Throwable failure) {
+        return failure != null && logs.opened(id).isEmpty() ? Level.DEBUG : Level.WARN;
     }
 
     private boolean hasTwoOtherCopies(TopicIdPartition id) {

@@ -77,7 +77,7 @@ public final class BrokerFixture implements AutoCloseable {
     public final ScheduledExecutorService eventLoop = Executors.newSingleThreadScheduledExecutor();
     public final ExecutorService blocking = new BlockingPool("request", BlockingPool.MANY_TASKS);
     final List<CountingRequestContext> contexts = new ArrayList<>();
-    private final LogStore logs;
+    public final LogStore logs;
 
     public BrokerFixture(Path directory) throws IOException {
         cluster = TestCluster.start(directory.resolve("meta"));

@@ -139,7 +139,9 @@ final class DamagedReplica {
         }
         if (round.state() != state) {
             enter(round.state());
-            LOG.warn("{}: damaged records cannot be repaired: {}", id.topicPartition(), obstacle(round));
+            boolean isDeleted = services.logs().opened(id).isEmpty();
+            LOG.atLevel(isDeleted ? Level.DEBUG : Level.WARN)
+                    .log("{}: damaged records cannot be repaired: {}", id.topicPartition(), obstacle(round));
         }
         return CompletableFuture.completedFuture(null);
     }

@@ -164,6 +164,7 @@ final class Simulation {
         tiered.ifPresent(TieredWorkload::startRestorePoints);
         fileCase.ifPresentOrElse(
                 chosen -> new FileCaseScript(this, cluster, replicas, chosen).run(), this::injectRandomFaults);
+        cluster.deadLetters().repair();
         retention.ifPresent(RetentionWorkload::stop);
         tiered.ifPresent(TieredWorkload::repairAndStop);
         producers.forEach(PartitionProducer::stop);

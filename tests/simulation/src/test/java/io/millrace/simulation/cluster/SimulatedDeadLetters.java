@@ -16,11 +16,12 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * Stands in for the leader of the dead-letter topic. It responds at once, because the writer of dead letters blocks, and the simulation has
- * one thread. Some requests fail before their letters are stored, and some afterwards.
+ * one thread. Until the faults are repaired, some requests fail before their letters are stored, and some afterwards.
  */
 public final class SimulatedDeadLetters {
     private final Timeline timeline;
     private final List<Letter> letters = new ArrayList<>();
+    private boolean isFaulty = true;
 
     /** Names a record that a share group has given up. The position is the offset of the letter itself. */
     public record Letter(int position, int partition, int offset, int deliveryCount) {}
@@ -31,6 +32,11 @@ public final class SimulatedDeadLetters {
 
     public List<Letter> letters() {
         return List.copyOf(letters);
+    }
+
+    /** Ends the failures. A series of them would make a writer back off for longer than a cluster may take to recover. */
+    public void repair() {
+        isFaulty = false;
     }
 
     /** Serves Produce, and passes other requests on. */
@@ -52,7 +58,7 @@ public final class SimulatedDeadLetters {
     }
 
     private Errors store(ProduceRequestData request) {
-        if (timeline.oneIn(10)) {
+        if (isFaulty && timeline.oneIn(10)) {
             return Errors.NOT_ENOUGH_REPLICAS;
         }
         var batch = (MemoryRecords)
@@ -65,7 +71,7 @@ public final class SimulatedDeadLetters {
                     number(headers, "offset"),
                     number(headers, "delivery.count")));
         }
-        return timeline.oneIn(20) ? Errors.REQUEST_TIMED_OUT : Errors.NONE;
+        return isFaulty && timeline.oneIn(20) ? Errors.REQUEST_TIMED_OUT : Errors.NONE;
     }
 
     private static int number(RecordHeaders headers, String name) {

@@ -103,7 +103,8 @@ class SimulationTest {
                 806_518, // the first segment of a log is lost before its first checkpoint
                 809_384, // a topic is deleted while an added replica has one of the two complete copies
                 818_874, // a paused broker loads a transaction shard that it no longer leads
-                819_806 // a compacted segment is emptied, and the list of segments is lost in a power failure
+                819_806, // a compacted segment is emptied, and the list of segments is lost in a power failure
+                1_303_922 // the transaction index of a sealed segment is emptied after a power failure
             })
     @Tag("system")
     void invariantsHoldInARunThatHasFoundAFault(long seed) {

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * 20  8  checksum of its transaction index
  * </pre>
  *
- * The file is not flushed, and a log can do without it. It is deleted durably before one of its segments is replaced or truncated.
+ * A log can do without the file. It is flushed only if a segment has aborted transactions: nothing else shows at a start that their index
+ * is lost, and consumers would read their records as committed. It is deleted durably before one of its segments is replaced or truncated.
  */
 public record SealedSegments(LogStart start, long compactedTo, List<Sealed> segments) {
     public static final String FILE = "sealed-segments";
@@ -125,6 +126,9 @@ public record SealedSegments(LogStart start, long compactedTo, List<Sealed> segm
                 .putLong(each.endOffset())
                 .putInt(each.size())
                 .putLong(each.transactionsChecksum()));
-        return OptionalFiles.write(disk, log.resolve(FILE), FORMAT.bytes(contents.flip()));
+        ByteBuffer bytes = FORMAT.bytes(contents.flip());
+        return segments.stream().anyMatch(each -> each.transactionsChecksum() != 0)
+                ? OptionalFiles.writeDurably(disk, log, FILE, bytes)
+                : OptionalFiles.write(disk, log.resolve(FILE), bytes);
     }
 }

@@ -115,7 +115,9 @@ public final class LogChecker {
         if (endOffset != before.endOffset) {
             checkEndOffset(replica, log, before, endOffset);
         }
-        if (highWatermark != before.highWatermark) {
+        // A read that has failed at damage can succeed later, when the broker knows where the damage ends.
+        boolean hasUnreadRecords = records.committed(replica.partition()).size() < highWatermark;
+        if (highWatermark != before.highWatermark || hasUnreadRecords) {
             checkHighWatermark(replica, partition, before, highWatermark);
         }
     }

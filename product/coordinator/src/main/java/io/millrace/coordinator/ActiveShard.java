@@ -97,10 +97,9 @@ final class ActiveShard<C, R> {
     /** Nothing else repeats the command of a timer, so it waits for a higher {@code max.message.bytes} if it needs one. */
     private void executeTimer(C command, Timestamps now) {
         Errors error = tryExecute(command, List.of(), now);
+        logFailure(command, error);
         if (error == Errors.RECORD_LIST_TOO_LARGE) {
             tryLater(command, now);
-        } else {
-            logFailure(command, error);
         }
     }
 

@@ -57,8 +57,12 @@ class DeletedTopicOffsetsTest {
     }
 
     private OffsetCommitRequestData offset(long offset) {
+        return offset("t", offset);
+    }
+
+    private OffsetCommitRequestData offset(String topic, long offset) {
         OffsetCommitRequestData request = SimulatedProducer.offsets("g", 0, offset);
-        request.topics().getFirst().setTopicId(topics.id("t"));
+        request.topics().getFirst().setName(topic).setTopicId(topics.id(topic));
         return request;
     }
 
@@ -251,9 +255,7 @@ class DeletedTopicOffsetsTest {
         Uuid id = topics.keep("t", 0);
         notifyCoordinator("t");
         topics.restore(id, name);
-        OffsetCommitRequestData request = SimulatedProducer.offsets("g", 0, 8);
-        request.topics().getFirst().setName(name).setTopicId(topics.id(name));
-        commitInTransaction(request);
+        commitInTransaction(offset(name, 8));
         notifyCoordinator();
         failOver(2);
 
@@ -271,9 +273,7 @@ class DeletedTopicOffsetsTest {
     void keepsAWaitingOffsetIfANewTopicTakesItsOldName(boolean commits, long expected) {
         commit(5);
         topics.restore(topics.keep("t", 0), "renamed");
-        OffsetCommitRequestData request = SimulatedProducer.offsets("g", 0, 8);
-        request.topics().getFirst().setName("renamed").setTopicId(topics.id("renamed"));
-        commitInTransaction(request);
+        commitInTransaction(offset("renamed", 8));
         notifyCoordinator("t");
         assertThat(fetchAll()).isEqualTo(Map.of("renamed", 5L));
         topics.create("t", 1);
@@ -285,6 +285,25 @@ class DeletedTopicOffsetsTest {
         world.advance(2_000);
         failOver(2);
         assertThat(fetchAll()).isEqualTo(Map.of("t", 1L, "renamed", expected));
+    }
+
+    @Test
+    void keepsTheLaterOfTwoWaitingOffsetsOfATopicThatWasRestoredTwice() {
+        commit(5);
+        Uuid id = topics.keep("t", 0);
+        notifyCoordinator("t");
+        world.advance(10);
+        topics.restore(id, "second");
+        var _ = groups.commitOffsets(CLIENT, offset("second", 6));
+        world.settle();
+        topics.restore(topics.keep("second", 1), "third");
+        commitInTransaction(offset("third", 8));
+        notifyCoordinator("second");
+
+        endTransaction(false);
+        world.advance(2_000);
+
+        assertThat(fetchAll()).isEqualTo(Map.of("third", 6L));
     }
 
     @Test

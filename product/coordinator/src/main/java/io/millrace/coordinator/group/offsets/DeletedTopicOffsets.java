@@ -145,8 +145,16 @@ public final class DeletedTopicOffsets {
         if (KeptTopicName.matches(from.topic()) || deletions.isEmpty() || offsetOfTopic(to, id) != null) {
             return false;
         }
-        String keptName = KeptTopicName.of(deletions.getLast().topicId());
-        return move(from, value, new OffsetCommitKey(from.group(), keptName, from.partition()), id);
+        List<OffsetCommitKey> places = deletions.reversed().stream()
+                .map(deletion ->
+                        new OffsetCommitKey(from.group(), KeptTopicName.of(deletion.topicId()), from.partition()))
+                .toList();
+        // A copy from an earlier deletion is replaced, because it could be restored instead of this offset.
+        OffsetCommitKey place = places.stream()
+                .filter(each -> offsetOfTopic(each, id) != null)
+                .findFirst()
+                .orElse(places.getFirst());
+        return move(from, value, place, id);
     }
 
     /** The offset under a key after the moves so far. Null if there is none, or if it belongs to another topic. */

@@ -8,6 +8,7 @@ import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.OpenFiles;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.log.LogState.Refusal;
+import io.millrace.storage.segment.IndexWriteException;
 import io.millrace.storage.work.BackgroundRate;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -243,7 +244,9 @@ public final class Volume {
     public void failedToRead(TopicIdPartition log, long fromOffset, long toOffset, Exception cause) {
         boolean isHarmless = cause instanceof NoSuchFileException
                 || (cause instanceof IOException failure && DiskFault.mayPass(failure));
-        if (!isHarmless) {
+        if (cause instanceof IndexWriteException) {
+            fail(cause);
+        } else if (!isHarmless) {
             var _ = suspect(log, fromOffset, toOffset, DamageReports.Evidence.FAILED_READ);
         }
     }

@@ -5,6 +5,7 @@ import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.OpenFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
@@ -201,14 +202,16 @@ final class SegmentIndexes {
 
     /** Replaces both files by the entries in memory, and flushes them. Returns false and leaves no files if there is no space. */
     boolean replaceFiles(Disk disk) throws IOException {
-        deleteFiles(disk);
         try {
+            deleteFiles(disk);
             writeTails(disk);
             force(disk);
             return true;
+        } catch (NoSuchFileException e) {
+            throw e; // the log was deleted or moved
         } catch (IOException e) {
             if (!DiskFault.mayPass(e)) {
-                throw e;
+                throw new IndexWriteException(e);
             }
             deleteFiles(disk);
             return false;

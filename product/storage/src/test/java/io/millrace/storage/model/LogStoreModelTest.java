@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.fail;
 import io.millrace.storage.sim.SimulatedCrash;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Compares a store with models of its logs through random {@link ModelAction}s. {@code -Dseeds=N} sets the number of seeds,
@@ -33,10 +35,14 @@ class LogStoreModelTest {
                 .isGreaterThan(SEEDS);
     }
 
-    /** Moves a log that ends with a gap, and whose topic is no longer compacted. */
-    @Test
-    void behavesLikeItsModelInARunThatHasFoundAFault() {
-        run(829_020);
+    @ParameterizedTest
+    @ValueSource(
+            longs = {
+                632_786, // the flush of an index that a lookup has rebuilt fails
+                829_020 // a log that ends with a gap is moved, and its topic is no longer compacted
+            })
+    void behavesLikeItsModelInARunThatHasFoundAFault(long seed) {
+        run(seed);
     }
 
     /** Runs a seed, and returns how many records compaction has removed. */

@@ -10,7 +10,7 @@ import java.util.Random;
 
 /**
  * Deletes or truncates an offset or time index, or flips a bit in it. This must have no effect. Transaction indexes are not
- * damaged, because nothing would reveal that.
+ * damaged: only {@code sealed-segments} reveals that at once, and a crash or a full disk can leave a log without that file.
  */
 final class DamageIndexAction implements ModelAction {
     @Override

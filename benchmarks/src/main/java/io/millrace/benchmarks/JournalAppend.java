@@ -5,7 +5,6 @@ import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.journal.JournalFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
@@ -35,7 +34,7 @@ import org.openjdk.jmh.annotations.Warmup;
 @Fork(1)
 public class JournalAppend {
     private static final int NEW_BYTES = 1_024;
-    private static final long FILE_BYTES = 32 << 20;
+    private static final long FILE_BYTES = 8 << 20;
 
     @Param({"16", "100", "1000"})
     private int logs;
@@ -58,7 +57,7 @@ public class JournalAppend {
         }
     }
 
-    /** Writes to the page cache. */
+    /** Writes the entries, without a flush. */
     @Benchmark
     public long written() throws IOException {
         JournalFile journal = file();
@@ -82,7 +81,7 @@ public class JournalAppend {
         }
     }
 
-    /** Starts a new file when the present one has its full size, like the broker. */
+    /** Starts the file again when it is full, like the broker. */
     private JournalFile file() throws IOException {
         JournalFile open = file;
         if (open != null && open.size() < FILE_BYTES) {
@@ -90,18 +89,18 @@ public class JournalAppend {
         }
         if (open != null) {
             open.close();
-            Files.delete(path(generation));
         }
-        open = JournalFile.create(new FileDisk(), path(++generation), generation, buffer);
+        var _ = JournalFile.empty(new FileDisk(), path(), ++generation, FILE_BYTES, buffer);
+        open = JournalFile.open(new FileDisk(), path(), generation, buffer);
         file = open;
         return open;
     }
 
-    private Path path(long fileGeneration) {
+    private Path path() {
         if (temporary == null) {
             throw new IllegalStateException("The benchmark is not set up");
         }
-        return temporary.path().resolve("journal-" + fileGeneration);
+        return temporary.path().resolve("journal");
     }
 
     @TearDown

@@ -279,7 +279,7 @@ final class BrokerStartup {
                 metadata.log(),
                 settings,
                 descriptors.logFiles(),
-                metadata.memory().budget(StateKind.PRODUCERS));
+                metadata.memory());
         opened.add(logDirs.logs());
         return new Storage(
                 logDirs,

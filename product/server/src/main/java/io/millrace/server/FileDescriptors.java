@@ -28,6 +28,9 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
     /** For connections to and from other brokers, and those that wait at the limit. A small limit leaves fewer. */
     private static final int BROKER_CONNECTIONS = 4_096;
 
+    /** An open file takes about 400 bytes. With this much heap for each, as many stay open as the heap has room for replicas. */
+    private static final int HEAP_BYTES_PER_KEPT_FILE = 25_000;
+
     private static final int LOG_FILES_MIN = 4;
     private static final int CONNECTIONS_MIN = 8;
 
@@ -37,11 +40,15 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
     /**
      * @param limit how many descriptors the process may have
      * @param used how many it has already
+     * @param heapBytes the maximum size of the heap
      */
-    static FileDescriptors divide(long limit, long used, int directories) {
+    static FileDescriptors divide(long limit, long used, int directories, long heapBytes) {
         long free = Math.max(0, limit - used - RESERVED);
         int perLogFile = 1 + 2 * directories; // one for readers, and two in each directory for appends
-        int kept = Math.clamp(free / 3 / perLogFile, LOG_FILES_MIN, OpenFileLimits.DEFAULTS.keptMax());
+        int kept = Math.clamp(
+                Math.min(free / 3 / perLogFile, heapBytes / HEAP_BYTES_PER_KEPT_FILE),
+                LOG_FILES_MIN,
+                Integer.MAX_VALUE);
         // An eighth remains for log files that are in use beyond those kept open.
         long eighth = (free - (long) kept * perLogFile) / 8;
         return new FileDescriptors(
@@ -51,7 +58,7 @@ record FileDescriptors(OpenFileLimits logFiles, int connections) {
 
     /** Divides the descriptors of this process. Its event loops must be open already. */
     static FileDescriptors ofProcess(int directories) {
-        return divide(PROCESS_LIMIT, used(), directories);
+        return divide(PROCESS_LIMIT, used(), directories, Runtime.getRuntime().maxMemory());
     }
 
     private static long limit() {

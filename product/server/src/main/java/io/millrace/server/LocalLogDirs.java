@@ -4,6 +4,7 @@ import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.cluster.MissingLogDirs;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.load.ReplicaLoadMeter;
+import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
@@ -12,7 +13,7 @@ import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.LogDirIds;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.local.RejoinedFile;
-import io.millrace.protocol.state.StateBudget;
+import io.millrace.protocol.state.StateKind;
 import io.millrace.replication.Replicas;
 import io.millrace.server.settings.StorageSettings;
 import io.millrace.server.settings.TopicSettingsResolver;
@@ -68,7 +69,7 @@ final class LocalLogDirs implements LogDirStatus {
             MetadataLog metadata,
             TopicSettingsResolver settings,
             OpenFileLimits openFiles,
-            StateBudget producers)
+            BrokerMemory memory)
             throws IOException {
         ClusterImage image = metadata.image();
         LogDirIds ids = LogDirIds.find(
@@ -82,7 +83,8 @@ final class LocalLogDirs implements LogDirStatus {
                                 config.directories(),
                                 log -> settings.log(metadata.image(), log),
                                 openFiles)
-                        .withProducerBudget(producers)
+                        .withProducerBudget(memory.budget(StateKind.PRODUCERS))
+                        .withSegmentBudget(memory.budget(StateKind.SEGMENTS))
                         .withClock(metadata.clock()),
                 new PreviousLogDirs(log -> existed(log, image, metadata.image()), ids.missing(), ids.returning()));
         return new LocalLogDirs(config, metadata, ids, logs, new Replicas(identity.brokerId(), logs, settings));

@@ -2,6 +2,7 @@ package io.millrace.storage;
 
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
+import io.millrace.storage.log.SegmentBudget;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.system.BrokerClock;
 import java.nio.file.Path;
@@ -21,8 +22,9 @@ import org.apache.kafka.common.TopicIdPartition;
  * @param checkpointBytes a checkpoint includes a producer snapshot after this much was written to a log
  * @param producerIdExpirationMs {@code producer.id.expiration.ms}
  * @param producers limits the producers that the logs keep state of
+ * @param segments limits the heap of segments
  * @param openFiles limits of open files
- * @param journalFromLogs number of logs from which a flush of small appends uses the journal
+ * @param journal the configuration of each directory's journal
  * @param reserveBytes {@code log.dir.reserve.bytes}: with less free space on its volume, a directory rejects appends of clients.
  *     {@link #SHARE_OF_VOLUME} for 1 % of the volume, at most 1 GiB
  * @param preallocates {@code log.preallocate.busy.enable}
@@ -37,8 +39,9 @@ public record LogStoreConfig(
         int checkpointBytes,
         long producerIdExpirationMs,
         ProducerBudget producers,
+        SegmentBudget segments,
         OpenFileLimits openFiles,
-        int journalFromLogs,
+        JournalConfig journal,
         long reserveBytes,
         boolean preallocates,
         CleanerConfig cleaner) {
@@ -63,34 +66,40 @@ public record LogStoreConfig(
                 16 << 20,
                 86_400_000,
                 new ProducerBudget(StateBudget.unlimited(StateKind.PRODUCERS)),
+                SegmentBudget.unlimited(),
                 OpenFileLimits.DEFAULTS,
-                2,
+                JournalConfig.DEFAULTS,
                 SHARE_OF_VOLUME,
                 true,
                 CleanerConfig.DEFAULTS);
     }
 
     public LogStoreConfig withConfigs(Function<TopicIdPartition, Optional<LogConfig>> ofLogs) {
-        return with(clock, ofLogs, cleaner, producers);
+        return with(clock, ofLogs, cleaner, producers, segments);
     }
 
     public LogStoreConfig withClock(BrokerClock source) {
-        return with(source, configs, cleaner, producers);
+        return with(source, configs, cleaner, producers, segments);
     }
 
     public LogStoreConfig withCleaner(CleanerConfig changed) {
-        return with(clock, configs, changed, producers);
+        return with(clock, configs, changed, producers, segments);
     }
 
     public LogStoreConfig withProducerBudget(StateBudget budget) {
-        return with(clock, configs, cleaner, new ProducerBudget(budget));
+        return with(clock, configs, cleaner, new ProducerBudget(budget), segments);
+    }
+
+    public LogStoreConfig withSegmentBudget(StateBudget budget) {
+        return with(clock, configs, cleaner, producers, new SegmentBudget(budget));
     }
 
     private LogStoreConfig with(
             BrokerClock source,
             Function<TopicIdPartition, Optional<LogConfig>> ofLogs,
             CleanerConfig cleaning,
-            ProducerBudget budget) {
+            ProducerBudget budget,
+            SegmentBudget segmentBudget) {
         return new LogStoreConfig(
                 directories,
                 source,
@@ -100,8 +109,9 @@ public record LogStoreConfig(
                 checkpointBytes,
                 producerIdExpirationMs,
                 budget,
+                segmentBudget,
                 openFiles,
-                journalFromLogs,
+                journal,
                 reserveBytes,
                 preallocates,
                 cleaning);

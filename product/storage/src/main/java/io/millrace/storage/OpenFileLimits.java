@@ -10,6 +10,11 @@ public record OpenFileLimits(int keptMax, int inUseMax) {
     /** The limits of a process that has enough file descriptors. */
     public static final OpenFileLimits DEFAULTS = keeping(512);
 
+    /** Number of files that stay open for appends in each log directory. */
+    public int forAppendsMax() {
+        return 2 * keptMax;
+    }
+
     /** Returns limits that allow any number of files in use. */
     public static OpenFileLimits keeping(int keptMax) {
         return new OpenFileLimits(keptMax, Integer.MAX_VALUE);

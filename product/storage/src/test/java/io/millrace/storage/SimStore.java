@@ -48,8 +48,9 @@ public final class SimStore {
                 1,
                 defaults.producerIdExpirationMs(),
                 defaults.producers(),
+                defaults.segments(),
                 defaults.openFiles(),
-                defaults.journalFromLogs(),
+                defaults.journal(),
                 0,
                 true,
                 CleanerConfig.DEFAULTS);

@@ -48,8 +48,9 @@ public final class TestStore implements AutoCloseable {
                 config.checkpointBytes(),
                 config.producerIdExpirationMs(),
                 config.producers(),
+                config.segments(),
                 limits,
-                config.journalFromLogs(),
+                config.journal(),
                 config.reserveBytes(),
                 config.preallocates(),
                 config.cleaner());

@@ -25,7 +25,7 @@ final class MemoryChecks {
                     + Amounts.bytes((double) row.limitBytes()) + " of its memory budget '" + row.state() + "'.";
             if (row.limitedAgoMs() != ActivityRows.NONE && row.limitedAgoMs() < RECENT.toMillis()) {
                 diagnosis.warning(
-                        usage + (isCache ? " Evictions: " : " Refused requests: ") + row.limited() + ", the last one "
+                        usage + " " + effects(row.state()) + ": " + row.limited() + ", the last one "
                                 + Amounts.duration(row.limitedAgoMs()) + " ago.",
                         row.nextStep());
             } else if (!isCache && row.usedBytes() >= row.limitBytes() / 100 * NEARLY_FULL_PERCENT) {
@@ -33,5 +33,12 @@ final class MemoryChecks {
             }
         }
         return "All memory budgets have room.";
+    }
+
+    private static String effects(String budget) {
+        if (budget.equals(StateKind.SEGMENTS.label())) {
+            return "Postponed segments";
+        }
+        return CACHES.contains(budget) ? "Evictions" : "Refused requests";
     }
 }

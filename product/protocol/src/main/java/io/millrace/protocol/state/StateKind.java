@@ -7,6 +7,7 @@ public enum StateKind {
     METADATA(32, "Delete unused topics, ACLs, quotas, users or tokens"),
     GROUPS(8, "Delete unused groups ('millrace group delete'), lower offsets.retention.minutes"),
     SCHEMAS(8, "Delete unused subjects permanently ('millrace schema delete --permanent')"),
+    SEGMENTS(8, "Raise segment.ms and segment.bytes of topics with many segments, lower their retention"),
     PRODUCERS(5, "Reuse producers instead of creating one for each task"),
     CONNECTIONS(4, "Close unused clients ('millrace cluster clients'), lower connections.max.idle.ms"),
     TRANSACTIONS(3, "Reuse transactional ids, lower transactional.id.expiration.ms"),

@@ -34,8 +34,9 @@ public final class StorageSettings {
                 defaults.checkpointBytes(),
                 values.longValue(BrokerConfigs.PRODUCER_ID_EXPIRATION_MS),
                 defaults.producers(),
+                defaults.segments(),
                 openFiles,
-                defaults.journalFromLogs(),
+                defaults.journal(),
                 values.longValue(BrokerConfigs.LOG_DIR_RESERVE_BYTES),
                 values.bool(BrokerConfigs.LOG_PREALLOCATE_BUSY_ENABLE),
                 cleaner(values));

@@ -41,7 +41,7 @@ enum FileKind {
     CLEANER_CHECKPOINT("cleaner-checkpoint"),
     VERIFY_CHECKPOINT("verify-checkpoint"),
     JOURNAL("journal[^/]*(/.*)?"),
-    CHECKPOINT("checkpoint");
+    CHECKPOINT("checkpoint(-changes)?");
 
     private final Pattern path;
 

@@ -8,6 +8,7 @@ import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.log.SegmentBudget;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentWriter;
@@ -17,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The last segment of a log, which appends go to. Used by the thread that holds the log's writer role. */
 final class ActiveSegment {
+    /** So much of the index entries in memory counts as a part of the replica. */
+    private static final int INDEX_BYTES_OF_REPLICA = 640;
+
     private final LogWriter log;
     private final LogDirWorkers directory;
     private final Volume volume;
@@ -31,6 +35,10 @@ final class ActiveSegment {
     private long plannedEnd;
 
     private boolean trimPlanned;
+    private boolean rollPostponed;
+
+    /** The {@link #indexHeapBytes} that the budget has. */
+    private int countedIndexBytes;
 
     private volatile @Nullable SegmentWriter writer;
 
@@ -43,6 +51,7 @@ final class ActiveSegment {
         this.state = flush.state();
         this.preallocator = volume.preallocator().orElse(null);
         this.writer = writer;
+        this.countedIndexBytes = indexHeapBytes();
     }
 
     /** Null for a log without files. */
@@ -78,13 +87,35 @@ final class ActiveSegment {
                 false,
                 state.config().indexIntervalBytes());
         SegmentWriter started = SegmentWriter.create(volume.disk(), segment, volume.nowMs());
+        budget().add(writer == null ? 0 : SegmentBudget.SEGMENT_BYTES);
         writer = started;
+        rollPostponed = false;
         plannedEnd = 0;
         flush.started(started);
         directory.openWriters().opened(started, log);
         state.segments(state.segments().with(segment));
         state.rolledTo(new LogPosition(baseOffset, baseOffset, 0));
         return started;
+    }
+
+    private SegmentBudget budget() {
+        return volume.config().segments();
+    }
+
+    /** The heap of the index entries that counts for the budget. Safe for any thread. */
+    int indexHeapBytes() {
+        SegmentWriter segment = writer;
+        return segment == null ? 0 : Math.max(0, segment.indexHeapBytes() - INDEX_BYTES_OF_REPLICA);
+    }
+
+    /** Counts the index entries in memory after a write, and writes them to their files if the budget has no room. */
+    void limitIndexHeap(SegmentWriter segment) throws IOException {
+        if (indexHeapBytes() > 0 && !budget().hasRoomForIndexes()) {
+            segment.freeIndexHeap();
+        }
+        int bytes = indexHeapBytes();
+        budget().add(bytes - countedIndexBytes);
+        countedIndexBytes = bytes;
     }
 
     /** Plans a preallocation if the log is busy and has little space left. Called before the staged batches are written. */
@@ -163,8 +194,11 @@ final class ActiveSegment {
                         || (!policy().isBusy(volume.steadyMs()) && !preallocator.isDiskCongested()));
     }
 
-    /** Whether an append needs a new segment: by size, by age, or because an index is full. */
-    static boolean isFullFor(SegmentWriter segment, AppendTask task, long nextOffset, LogConfig config, long nowMs)
+    /**
+     * Whether an append needs a new segment: by size, by age, or because an index is full. Without room in the budget, the segment grows to
+     * the default size, whatever the topic's settings are.
+     */
+    boolean isFullFor(SegmentWriter segment, AppendTask task, long nextOffset, LogConfig config, long nowMs)
             throws IOException {
         if (segment.segment().isSealed()) {
             return true; // the next segment could not be created
@@ -172,12 +206,29 @@ final class ActiveSegment {
         if (segment.isEmpty()) {
             return false;
         }
+        if (!segment.canHold(lastOffset(task, nextOffset))) {
+            return true;
+        }
         long timestamp =
                 task.getsAppendTime(config) ? nowMs : RecordBatchFormat.maxTimestamp(task.batches(), task.start());
+        if (!hasNoRoom(segment, task, config)
+                && segment.ageMs(nowMs, timestamp) <= rollMs(config, segment.stableHash())) {
+            return false;
+        }
+        int segments = state.segments().size();
+        if (budget().hasRoomForSegment(segments - 1) || hasNoRoom(segment, task, LogConfig.DEFAULTS)) {
+            return true;
+        }
+        if (!rollPostponed) {
+            rollPostponed = true;
+            budget().postponed(state.partition().topicPartition(), segments);
+        }
+        return false;
+    }
+
+    private static boolean hasNoRoom(SegmentWriter segment, AppendTask task, LogConfig config) throws IOException {
         return segment.position() > config.segmentBytes() - task.sizeInBytes()
-                || segment.isIndexFull(config.segmentIndexBytes())
-                || !segment.canHold(lastOffset(task, nextOffset))
-                || segment.ageMs(nowMs, timestamp) > rollMs(config, segment.stableHash());
+                || segment.isIndexFull(config.segmentIndexBytes());
     }
 
     private static long lastOffset(AppendTask task, long nextOffset) {

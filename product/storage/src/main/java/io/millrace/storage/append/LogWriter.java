@@ -114,7 +114,7 @@ public final class LogWriter {
         SegmentWriter segment = active.writer();
         if (segment == null) {
             segment = startSegment(firstOffset(task));
-        } else if (ActiveSegment.isFullFor(segment, task, appends.nextOffset(), config, nowMs)) {
+        } else if (active.isFullFor(segment, task, appends.nextOffset(), config, nowMs)) {
             if (!mayFlush && active.flushesBeforeNext()) {
                 return false;
             }
@@ -176,6 +176,7 @@ public final class LogWriter {
                 requestFlush();
             }
             appends.complete();
+            active.limitIndexHeap(segment);
         }
         return written;
     }
@@ -218,6 +219,11 @@ public final class LogWriter {
     /** Whether there is preallocated space, which {@link #checkpoint} gives back in time. Safe for any thread. */
     public boolean isPreallocated() {
         return active.isPreallocated();
+    }
+
+    /** The heap of the newest index entries that counts for the budget of segments. Safe for any thread. */
+    public int indexHeapBytes() {
+        return active.indexHeapBytes();
     }
 
     /** The change to the preallocated space that has to come before the next round of tasks. */

@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.SequencedSet;
 
 /**
- * Limits how many files of one log directory are open for appends. Above the limit, files without recent appends are closed once
- * they are flushed (second-chance order). The log's own writer closes them, and its next append opens the file again. Safe for
+ * Limits how many files of one log directory are open for appends. Above the limit, files without recent appends are closed
+ * (second-chance order), also if they are not flushed. The log's own writer closes them, and its next append opens the file again. Safe for
  * any thread.
  */
 public final class OpenWriters {
@@ -35,7 +35,7 @@ public final class OpenWriters {
         return open.size();
     }
 
-    /** Closes some of the files above the limit. Files that are not flushed yet are closed by a later call. */
+    /** Closes some of the files above the limit. Files that are in use are closed by a later call. */
     void closeExcess() {
         closeExcess(MAX_TRIES);
     }
@@ -56,12 +56,7 @@ public final class OpenWriters {
     }
 
     private static void closeIfUnused(OpenWriter oldest) {
-        if (oldest.writer.takeRecentlyUsed()) {
-            return;
-        }
-        if (oldest.writer.isDirty()) {
-            oldest.log.requestFlush();
-        } else {
+        if (!oldest.writer.takeRecentlyUsed()) {
             oldest.log.tasks().put(new Close(oldest));
         }
     }
@@ -82,11 +77,11 @@ public final class OpenWriters {
         @Override
         void run() throws IOException {
             LogState state = log().state();
-            if (state.durable().offset() < state.end().offset()) {
+            if (state.durable().offset() < state.end().offset() || writer.hasUnflushedTransactions()) {
                 log().requestFlush(); // the journal may still read the last appends from this file
             } else {
                 log().trim();
-                var _ = writer.closeIfFlushed();
+                writer.closeIfIdle();
             }
         }
 

@@ -4,7 +4,6 @@ import io.millrace.protocol.UnknownTopicName;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.flush.JournalReplay;
-import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogNames;
 import io.millrace.storage.log.PartitionMetadata;
@@ -198,17 +197,16 @@ public final class FoundLogs implements JournalReplay.Logs {
                 point(log).recoveryPoint().offset(), volume.cleanedOffsets().changedTo(log));
     }
 
-    /** Records that the journal has a log's records up to an offset. Returns false if the log is not in this directory. */
     @Override
-    public boolean journaled(JournalEntry entry) {
-        TopicIdPartition log = entry.partition();
-        if (!volume.has(log)) {
-            return false;
-        }
+    public long settledSegment(TopicIdPartition log) {
+        return point(log).recoveryPoint().segmentBaseOffset();
+    }
+
+    @Override
+    public void journaled(TopicIdPartition log, long endOffset) {
         Checkpoint.Point point = point(log);
-        points.put(log, point.expecting(point.expected().atLeast(entry.endOffset())));
+        points.put(log, point.expecting(point.expected().atLeast(endOffset)));
         outdated = true;
-        return true;
     }
 
     private void assignLogs() throws IOException {

@@ -8,7 +8,6 @@ import io.millrace.storage.disk.DirectoryCreation;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.OpenFiles;
 import io.millrace.storage.flush.Flusher;
-import io.millrace.storage.flush.Journal;
 import io.millrace.storage.flush.JournalReplay;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.LogMaintenance;
@@ -33,15 +32,14 @@ public final class LogDirectory {
         this.volume = volume;
         this.lock = lock;
         this.found = new FoundLogs(volume);
-        JournalReplay replay = new JournalReplay(volume.disk(), volume.journal(), found, volume::pathOf);
+        JournalReplay replay = new JournalReplay(volume, found);
         replay.run();
         volume.helpers().execute(() -> finish(replay));
-        Flusher flusher = new Flusher(volume, new Journal(volume, replay.generation()), replayed, threads);
+        Flusher flusher = new Flusher(volume, replay.generation(), replayed, threads);
         Appender appender = new Appender(volume, flusher.worker(), threads);
         LogMaintenance maintenance = new LogMaintenance(volume, found.points(), found.isOutdated(), threads);
         found.deleted().forEach(maintenance::deleteRenamed);
-        OpenWriters openWriters =
-                new OpenWriters(2 * volume.config().openFiles().keptMax());
+        OpenWriters openWriters = new OpenWriters(volume.config().openFiles().forAppendsMax());
         this.workers = new LogDirWorkers(volume, appender, openWriters, flusher, maintenance);
     }
 
@@ -72,7 +70,7 @@ public final class LogDirectory {
         }
     }
 
-    /** Completes when the records in the journal of the last run are flushed to their logs, and the journal is deleted. */
+    /** See {@link Flusher#whenReplayed}. */
     CompletableFuture<Void> whenReplayed() {
         return replayed;
     }

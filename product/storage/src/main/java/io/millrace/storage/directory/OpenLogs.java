@@ -174,6 +174,11 @@ public final class OpenLogs {
         return logs.containsKey(partition);
     }
 
+    /** Number of logs that are open or being opened. */
+    public int count() {
+        return logs.size();
+    }
+
     public List<SegmentedLog> all() {
         return logs.keySet().stream()
                 .map(this::get)
@@ -216,7 +221,8 @@ public final class OpenLogs {
     private CompletableFuture<Void> deleteClosed(LogDirectory directory, TopicIdPartition partition) {
         directory.found().forget(partition);
         LogConfig config = configs.apply(partition).orElse(LogConfig.DEFAULTS);
-        return deleteFiles(directory.workers(), partition, config);
+        return directory.whenReplayed()
+                .thenCompose(_ -> deleteFiles(directory.workers(), partition, config));
     }
 
     private CompletableFuture<Void> deleteOpen(RelocatableLog log) {
@@ -298,8 +304,7 @@ public final class OpenLogs {
     private static CompletableFuture<ClosedFiles> renameFiles(
             LogDirectory directory, TopicIdPartition from, TopicIdPartition to, BooleanSupplier isDeleted) {
         var task = new MaintenanceTask.RenameLog(from, to, isDeleted, new CompletableFuture<>());
-        return directory
-                .whenReplayed()
+        return directory.whenReplayed()
                 .thenCompose(nothing -> {
                     directory.workers().maintenance().put(task);
                     return task.done();

@@ -1,5 +1,7 @@
 package io.millrace.storage.disk;
 
+import static io.millrace.storage.disk.DirectIo.BLOCK_BYTES;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,9 +14,6 @@ import java.util.BitSet;
  * {@link #isUnreadable} names them. Used by one thread.
  */
 public final class BlockReader implements PositionalReader, Closeable {
-    /** The size of a page and of the largest usual sector. */
-    static final int BLOCK_BYTES = 4096;
-
     private static final int WINDOW_BYTES = 256 << 10;
 
     /** With more unreadable blocks in one file, the disk counts as failed. Each can take seconds. */
@@ -51,11 +50,7 @@ public final class BlockReader implements PositionalReader, Closeable {
     }
 
     public static ByteBuffer newTransferBuffer() {
-        return alignedBuffer(WINDOW_BYTES);
-    }
-
-    static ByteBuffer alignedBuffer(int bytes) {
-        return ByteBuffer.allocateDirect(bytes + BLOCK_BYTES).alignedSlice(BLOCK_BYTES);
+        return DirectIo.alignedBuffer(WINDOW_BYTES);
     }
 
     /** Whether a block between two positions was found unreadable. */

@@ -24,6 +24,11 @@ public interface Disk {
     /** Opens a file for writing and reading, at position 0. Creates it if it is missing. */
     FileChannel openToWrite(Path file) throws IOException;
 
+    /** As {@link #openToWrite}, but bypasses the page cache if the file system can. Writes must follow the rules of {@link DirectIo}. */
+    default FileChannel openToWriteUncached(Path file) throws IOException {
+        return openToWrite(file);
+    }
+
     /**
      * Flushes a part of a file from {@link #openToWrite}, if the file system can. That only shortens the next {@link FileChannel#force}.
      *

@@ -37,7 +37,7 @@ public final class FileDisk implements Disk {
     @Override
     public FileChannel openUncached(Path file) throws IOException {
         try {
-            return DirectReads.open(file);
+            return DirectIo.open(file, StandardOpenOption.READ);
         } catch (IOException | UnsupportedOperationException e) {
             LOG.trace("Cannot bypass the page cache for {}: {}", file, e.toString());
             return openToRead(file);
@@ -47,6 +47,16 @@ public final class FileDisk implements Disk {
     @Override
     public FileChannel openToWrite(Path file) throws IOException {
         return FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+    }
+
+    @Override
+    public FileChannel openToWriteUncached(Path file) throws IOException {
+        try {
+            return DirectIo.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.trace("Cannot bypass the page cache for {}: {}", file, e.toString());
+            return openToWrite(file);
+        }
     }
 
     /** Java can flush a range only through a mapping. Its pages are never touched. */

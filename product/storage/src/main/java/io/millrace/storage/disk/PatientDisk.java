@@ -28,6 +28,11 @@ public record PatientDisk(Disk disk) implements Disk {
     }
 
     @Override
+    public FileChannel openToWriteUncached(Path file) throws IOException {
+        return OsError.whenFilesCanBeOpened(() -> disk.openToWriteUncached(file));
+    }
+
+    @Override
     public void forceRange(FileChannel file, long from, long bytes) throws IOException {
         disk.forceRange(file, from, bytes);
     }

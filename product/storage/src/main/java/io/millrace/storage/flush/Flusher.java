@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ public final class Flusher implements Worker.Step {
     private final Inbox<Request> inbox = new Inbox<>(Request.class);
     private final List<LogFlush> round = new ArrayList<>();
     private final List<Request> settling = new ArrayList<>();
+    private final List<LogFlush> closing = new ArrayList<>();
     private final BackgroundFlushes background;
 
     /** Requests from the inbox. Between rounds only those for the log that is being flushed in the background. */
@@ -47,11 +49,12 @@ public final class Flusher implements Worker.Step {
     /**
      * Starts the thread.
      *
+     * @param generation highest generation of the last run's journal
      * @param replayed completes when the journal of the last run has been written back to the logs
      */
-    public Flusher(Volume volume, Journal journal, CompletableFuture<Void> replayed, Workers threads) {
+    public Flusher(Volume volume, long generation, CompletableFuture<Void> replayed, Workers threads) {
         this.volume = volume;
-        this.journal = journal;
+        this.journal = new Journal(volume, generation, this::wake);
         this.replayed = replayed;
         this.background = new BackgroundFlushes(threads.blocking(), volume::nowMs, this::wake);
         this.worker = threads.start("log-flusher " + volume.path(), this);
@@ -70,6 +73,19 @@ public final class Flusher implements Worker.Step {
         worker.wake();
     }
 
+    /**
+     * Completes when the records in the journal of the last run are flushed to their logs, and that journal is deleted. Until then no log may be
+     * truncated, renamed or deleted. Safe for any thread.
+     */
+    public CompletableFuture<Void> whenReplayed() {
+        return replayed;
+    }
+
+    /** Called once a second, by any thread. */
+    public void tick() {
+        journal.tick();
+    }
+
     /** Requests a flush of everything written to a log so far. */
     public void request(LogFlush log) {
         if (log.request()) {
@@ -79,7 +95,7 @@ public final class Flusher implements Worker.Step {
     }
 
     /**
-     * Flushes a log to its own files, so that the journal has nothing of it. Nothing may be written to the log meanwhile.
+     * Flushes a log to its own files, and discards its entries in the journal. Nothing may be written to the log meanwhile.
      *
      * @return completed on the flusher thread
      */
@@ -94,7 +110,7 @@ public final class Flusher implements Worker.Step {
 
     @Override
     public boolean isIdle() {
-        return inbox.isEmpty() && !background.hasFinished();
+        return inbox.isEmpty() && !background.hasFinished() && !journal.hasWork();
     }
 
     @Override
@@ -113,7 +129,7 @@ public final class Flusher implements Worker.Step {
             hasWork = true;
             requests.add(request); // before any log is started, so that none is in the round twice
         }
-        if (!hasWork) {
+        if (!hasWork && !journal.hasWork()) {
             return false;
         }
         requests.removeIf(this::take);
@@ -129,9 +145,13 @@ public final class Flusher implements Worker.Step {
                 flushRound();
                 volume.flushTimes().add(System.nanoTime() - startNanos);
             }
-            if (!settling.isEmpty() && volume.isOnline()) {
+            if ((!settling.isEmpty() || !closing.isEmpty()) && volume.isOnline()) {
                 settleAll();
             }
+            if (journal.isIncomplete() && volume.isOnline()) {
+                deleteJournal();
+            }
+            journal.shorten();
             if (volume.isOnline()) {
                 background.startNext();
             }
@@ -139,6 +159,8 @@ public final class Flusher implements Worker.Step {
             volume.fail(e);
         }
         round.clear();
+        closing.forEach(this::close);
+        closing.clear();
         settling.forEach(this::complete);
         settling.clear();
     }
@@ -176,7 +198,7 @@ public final class Flusher implements Worker.Step {
             round.add(log);
         } else {
             background.remove(log);
-            close(log);
+            closing.add(log);
         }
         return true;
     }
@@ -201,25 +223,18 @@ public final class Flusher implements Worker.Step {
         }
     }
 
+    /** A closed log needs that too: its partition may come back to this directory, with other records at the same positions. */
     private void settleAll() throws IOException {
-        List<LogFlush> logs = settling.stream().map(request -> request.log).toList();
-        logs.forEach(background::remove);
-        flush(logs);
-        if (logs.stream().anyMatch(journal::contains)) {
-            clearJournal();
-        }
+        List<LogFlush> settled = settling.stream().map(request -> request.log).toList();
+        settled.forEach(background::remove);
+        flush(Stream.concat(settled.stream(), closing.stream().filter(journal::contains))
+                .distinct()
+                .toList());
+        journal.discard(Stream.concat(settled.stream(), closing.stream()).toList());
     }
 
     private void close(LogFlush log) {
         Runnable onClose = log.onClose();
-        try {
-            if (journal.contains(log) && volume.isOnline()) {
-                // The partition may come back to this directory, with other records at the same positions.
-                clearJournal();
-            }
-        } catch (IOException | RuntimeException e) {
-            volume.fail(e);
-        }
         try {
             log.close();
         } catch (IOException e) {
@@ -231,27 +246,15 @@ public final class Flusher implements Worker.Step {
     }
 
     private void flushRound() throws IOException {
-        List<LogFlush> remaining = journal.take(round);
-        if (!remaining.isEmpty()) {
-            flush(remaining);
-        }
-        if (journal.isFull()) {
-            clearJournal();
+        flush(journal.take(round));
+        if (journal.isIncomplete()) {
+            deleteJournal();
         }
     }
 
-    /** Removes all entries from the journal. */
-    private void clearJournal() throws IOException {
-        flushJournaledLogs();
-        journal.clear();
-    }
-
-    /** Flushes the logs whose data is only in the journal. */
-    private void flushJournaledLogs() throws IOException {
-        List<LogFlush> logs = journal.logs();
-        if (!logs.isEmpty()) {
-            flush(logs);
-        }
+    private void deleteJournal() throws IOException {
+        flush(journal.logs());
+        journal.delete();
     }
 
     /** Stops the thread after it has flushed everything requested before, and leaves no journal for the next start. */
@@ -264,8 +267,7 @@ public final class Flusher implements Worker.Step {
         runRound();
         try {
             if (volume.isOnline()) {
-                flushJournaledLogs();
-                journal.delete();
+                deleteJournal();
             }
         } catch (IOException | RuntimeException e) {
             volume.fail(e);
@@ -273,7 +275,9 @@ public final class Flusher implements Worker.Step {
     }
 
     private void flush(List<LogFlush> logs) throws IOException {
-        report(logs, ParallelFlush.flush(logs, volume.helpers()));
+        if (!logs.isEmpty()) {
+            report(logs, ParallelFlush.flush(logs, volume.helpers()));
+        }
     }
 
     private void report(List<LogFlush> logs, List<Flushed> results) throws IOException {
@@ -285,6 +289,7 @@ public final class Flusher implements Worker.Step {
             if (results.get(i).newDirectory()) {
                 state.directoryIsDurable();
             }
+            journal.flushed(logs.get(i));
             state.flushed(results.get(i).end());
             state.advanceDurable(results.get(i).end());
         }

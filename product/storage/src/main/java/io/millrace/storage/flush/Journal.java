@@ -1,18 +1,13 @@
 package io.millrace.storage.flush;
 
-import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
-import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.journal.JournalFile;
 import io.millrace.storage.log.Volume;
+import io.millrace.system.IoConsumer;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,13 +15,12 @@ import org.slf4j.LoggerFactory;
  * Makes small appends to many logs durable with one flush: it copies them into one file. Large appends are flushed directly: that is as
  * fast, and writes nothing twice (decision 0008).
  *
- * <p>There are two files. When one is full, the journal continues in the other, while another thread flushes the logs. So appends do not wait for
- * that.
- *
- * <p>After a crash, {@link JournalReplay} writes the copies back to the logs. Used by the flusher thread.
+ * <p>Another thread flushes the logs to their own files, at the {@link SegmentFlushPace}. The oldest files of the journal are then used again.
+ * After a crash, {@link JournalReplay} writes the copies back to the logs. Used by the flusher thread, unless stated otherwise.
  */
-public final class Journal {
+final class Journal {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
+
     private static final int MAX_APPEND_BYTES = 32 << 10;
 
     /** A round of several logs up to this size goes to the journal as a whole: to flush its larger appends directly would take a second flush. */
@@ -35,45 +29,31 @@ public final class Journal {
     /** Nor may its appends be larger than this on average. To write them twice would take more of a disk than to flush their files. */
     private static final int MAX_AVERAGE_APPEND_BYTES = 64 << 10;
 
-    /** From this size on the journal continues in the other file, if the logs of that one are flushed. */
-    private static final long SWITCH_BYTES = 8 << 20;
-
-    /** Under heavy load a file is used for this long, because fewer and larger flushes of the logs cost less. */
-    private static final long SWITCH_INTERVAL_MS = 250;
-
-    /** From this size on the interval does not count. */
-    private static final long SWITCH_BYTES_MAX = 24 << 20;
-
-    /** At this size appends wait until the logs are flushed. */
-    private static final long MAX_FILE_BYTES = 32 << 20;
-
     /** After so many direct flushes of small appends, the journal is created for a single log, too. */
     private static final int DIRECT_ROUNDS_MAX = 1000;
 
     private final Volume volume;
-    private final Disk disk;
+    private final Runnable wake;
     private final RecentWrites recentWrites = new RecentWrites();
-
-    /** Shared by both files. */
-    private @Nullable ByteBuffer buffer;
-
-    private long generation;
+    private final JournalFiles files;
+    private final JournaledLogs logs;
+    private final SegmentFlushPace pace = new SegmentFlushPace();
+    private final AtomicBoolean secondPassed = new AtomicBoolean();
+    private volatile boolean hasDueLogs;
     private long directRounds;
-    private long switchedMs = -SWITCH_INTERVAL_MS;
 
-    /** Receives the entries. */
-    private @Nullable JournalPart current;
-
-    private @Nullable JournalPart other;
-
-    /** Whether a write has failed, so that the file is missing or ends with an incomplete entry. */
+    /** Whether a write has failed, so that a file is missing or ends with an incomplete frame. */
     private boolean incomplete;
 
-    /** @param generation highest generation that was used before */
-    public Journal(Volume volume, long generation) {
+    /**
+     * @param generation highest generation that was used before
+     * @param wake wakes the flusher when {@link #hasWork} becomes true
+     */
+    Journal(Volume volume, long generation, Runnable wake) {
         this.volume = volume;
-        this.disk = new PatientDisk(volume.disk());
-        this.generation = generation;
+        this.wake = wake;
+        this.files = new JournalFiles(volume, generation);
+        this.logs = new JournaledLogs(volume, wake);
     }
 
     /** Safe for any thread. */
@@ -100,14 +80,14 @@ public final class Journal {
             small.stream().filter(Journal::isLarge).forEach(append -> large.add(append.log()));
             small.removeIf(Journal::isLarge);
         }
-        return isWorthWriting(small.size()) && tryToWrite(small) ? large : round;
+        return isWorthWriting(small.size()) && files.length() < limits().maxBytes() && write(small) ? large : round;
     }
 
     /** A single log gains only when the journal's files are overwritten, so the journal is created for it only under steady load. */
-    private boolean isWorthWriting(int logs) {
-        return logs > 0
-                && (current != null
-                        || logs >= volume.config().journalFromLogs()
+    private boolean isWorthWriting(int appends) {
+        return appends > 0
+                && (files.exist()
+                        || appends >= volume.config().journal().fromLogs()
                         || ++directRounds % DIRECT_ROUNDS_MAX == 0);
     }
 
@@ -115,10 +95,36 @@ public final class Journal {
         return append.bytes() > MAX_APPEND_BYTES;
     }
 
+    private JournalLimits limits() {
+        return JournalLimits.of(volume.config().journal(), volume.totalBytes(), volume.needsPreallocatedSpace());
+    }
+
+    private boolean write(List<LogFlush.Unflushed> appends) throws IOException {
+        long position = files.endPosition();
+        long bytes = 0;
+        for (LogFlush.Unflushed append : appends) {
+            bytes += append.bytes();
+        }
+        boolean written = tryToWrite(bytes, file -> {
+            for (LogFlush.Unflushed append : appends) {
+                file.add(
+                        append.entry(), append.bytes(), (into, from) -> recentWrites.read(append.writer(), into, from));
+            }
+        });
+        if (written) {
+            for (LogFlush.Unflushed append : appends) {
+                logs.add(append.log(), position);
+                append.log().journaled(append.to());
+            }
+            pace.written(files.endPosition() - position, logs.count(), limits());
+        }
+        return written;
+    }
+
     /** Returns false if the journal cannot be written at the moment, for example without space. */
-    private boolean tryToWrite(List<LogFlush.Unflushed> appends) throws IOException {
+    private boolean tryToWrite(long bytes, IoConsumer<JournalFile> addEntries) throws IOException {
         try {
-            write(appends, currentPart());
+            files.write(bytes, addEntries);
             return true;
         } catch (IOException e) {
             if (!DiskFault.mayPass(e)) {
@@ -130,112 +136,83 @@ public final class Journal {
         }
     }
 
-    private void write(List<LogFlush.Unflushed> appends, JournalPart part) throws IOException {
-        JournalFile file = part.file();
-        long sizeBefore = file.size();
-        for (LogFlush.Unflushed append : appends) {
-            file.add(append.entry(), append.bytes(), (into, from) -> recentWrites.read(append.writer(), into, from));
-        }
-        file.writeFrame();
-        // The file may have grown. Without this, appends would use the reserve until the next periodic check.
-        var _ = volume.takesSpace((int) (file.size() - sizeBefore));
-        flush(file);
-        for (LogFlush.Unflushed append : appends) {
-            part.add(append.log(), append.to());
-            append.log().journaled(append.to());
-        }
+    /** Reports that a log's own files have all its entries. */
+    void flushed(LogFlush log) {
+        logs.remove(log);
     }
 
-    /** A failed flush always takes the directory offline, whatever the reason: the contents of the file are unknown after it. */
-    private static void flush(JournalFile journal) throws IOException {
-        try {
-            journal.force();
-        } catch (IOException e) {
-            throw new IOException("a flush of the journal has failed", e);
-        }
-    }
-
-    private JournalPart currentPart() throws IOException {
-        JournalPart part = current;
-        if (part == null) {
-            part = createPart();
-        } else if (isSwitchDue(part.file().size()) && (other == null || other.logsAreFlushed())) {
-            JournalPart next = other == null ? createPart() : other;
-            next.releaseLogs();
-            if (next == other) {
-                next.restart(++generation);
-            }
-            part.flushLogs(volume);
-            switchedMs = volume.steadyMs();
-            other = part;
-            part = next;
-        }
-        current = part;
-        return part;
-    }
-
-    private boolean isSwitchDue(long fileBytes) {
-        return fileBytes >= SWITCH_BYTES_MAX
-                || (fileBytes >= SWITCH_BYTES && volume.steadyMs() - switchedMs >= SWITCH_INTERVAL_MS);
-    }
-
-    private ByteBuffer buffer() {
-        if (buffer == null) {
-            buffer = JournalFile.buffer();
-        }
-        return buffer;
-    }
-
-    private JournalPart createPart() throws IOException {
-        generation++;
-        return JournalPart.create(disk, JournalReplay.pathOf(volume.journal(), generation), generation, buffer());
-    }
-
-    /** Whether the journal must be emptied, because it is large or incomplete. */
-    boolean isFull() {
-        return incomplete || (current != null && current.file().size() >= MAX_FILE_BYTES);
-    }
-
-    /** Returns the logs that must be flushed before {@link #clear}. */
-    List<LogFlush> logs() {
-        return parts().flatMap(part -> part.logs().stream()).distinct().toList();
-    }
-
+    /** Whether a log has records that are durable only in the journal. */
     boolean contains(LogFlush log) {
-        return parts().anyMatch(part -> part.logs().contains(log));
+        return logs.contains(log);
     }
 
-    private Stream<JournalPart> parts() {
-        return Stream.of(Optional.ofNullable(current), Optional.ofNullable(other))
-                .flatMap(Optional::stream);
+    /**
+     * Makes a replay ignore all entries of these logs, which are {@link #flushed}. Otherwise it could restore records that are truncated after
+     * this. If that fails, the journal {@link #isIncomplete}.
+     */
+    void discard(List<LogFlush> settled) throws IOException {
+        List<LogFlush> withEntries =
+                settled.stream().filter(LogFlush::takeHasEntries).toList();
+        if (files.exist() && !withEntries.isEmpty()) {
+            var _ = tryToWrite(0, file -> {
+                for (LogFlush log : withEntries) {
+                    file.discard(log.state().partition());
+                }
+            });
+        }
     }
 
-    /** Removes all entries durably, else a replay could restore records that are truncated after this. All {@link #logs} have been flushed. */
-    void clear() throws IOException {
-        if (incomplete) {
-            delete();
+    /** Lets an idle journal shrink. Called once a second, by any thread. */
+    void tick() {
+        if (hasDueLogs) {
+            secondPassed.set(true);
+            wake.run();
+        }
+    }
+
+    /** Whether {@link #shorten} is due without a round. Safe for any thread. */
+    boolean hasWork() {
+        return secondPassed.get() || logs.hasFinished();
+    }
+
+    /** Continues to flush logs to their own files, and gives up the files that no log needs. Does not wait for that. */
+    void shorten() throws IOException {
+        if (secondPassed.getAndSet(false)) {
+            pace.secondPassed();
+        }
+        if (logs.hasFinished()) {
+            logs.finish();
+        }
+        if (!volume.isOnline() || !files.exist()) {
+            hasDueLogs = false;
             return;
         }
-        for (JournalPart part : parts().toList()) {
-            part.restart(++generation);
+        JournalLimits limits = limits();
+        long end = files.endPosition();
+        long oldest = logs.oldestPosition(end);
+        files.switchIfDue(0);
+        files.releaseBefore(oldest);
+        boolean isFull = files.length() >= limits.maxBytes();
+        hasDueLogs = end - oldest >= limits.dueBytes();
+        if (!logs.isRunning()) {
+            logs.start(
+                    pace.take(isFull ? Long.MAX_VALUE : end - oldest, limits), isFull ? end : end - limits.dueBytes());
         }
     }
 
-    /** Deletes the files. All {@link #logs} have been flushed. */
+    /** Whether the journal has found no space, and must be deleted before its next use. */
+    boolean isIncomplete() {
+        return incomplete || files.hasFailed();
+    }
+
+    /** Returns the logs that must be flushed before {@link #delete}. */
+    List<LogFlush> logs() {
+        return logs.all();
+    }
+
+    /** Deletes the files durably. All {@link #logs} have been flushed. */
     void delete() throws IOException {
-        List<JournalPart> parts = parts().toList();
-        current = null;
-        other = null;
-        for (JournalPart part : parts) {
-            part.delete(disk);
-        }
-        Path last = JournalReplay.pathOf(volume.journal(), generation);
-        if (incomplete && disk.exists(last)) {
-            disk.delete(last); // its creation has failed
-        }
-        if (!parts.isEmpty()) {
-            disk.syncDirectory(volume.journal());
-        }
+        files.deleteAll();
         incomplete = false;
     }
 }

@@ -1,34 +1,28 @@
 package io.millrace.storage.flush;
 
-import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.disk.Disk;
-import io.millrace.storage.disk.Reads;
-import io.millrace.storage.journal.JournalEntry;
+import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.journal.JournalReader;
+import io.millrace.storage.log.Volume;
 import io.millrace.storage.segment.SegmentName;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.function.Function;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.utils.Utils;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the entries of the journal back to the logs after a crash. Entries before a log's recovery point are ignored. So <b>compaction may
- * move bytes of a segment only before the recovery point in the checkpoint on disk</b>. If the checkpoint is lost, the file {@code
- * cleaner-checkpoint} protects compacted segments. Entries of missing segments are ignored too: a segment's name is durable before the journal
- * has anything of it, so the segment was deleted.
- *
- * <p>An older copy of a log with records that were truncated since gets no entries. Its end would match the leader's log, and hide them.
+ * Writes the entries of the journal back to the logs after a crash. Discarded entries and those before a log's recovery point are ignored. So
+ * <b>compaction may move bytes of a segment only before the recovery point in the checkpoint on disk</b>. If the checkpoint is lost, the file {@code
+ * cleaner-checkpoint} protects compacted segments.
  *
  * <p>The journal's files are deleted by {@link #finish}, after the logs are flushed. A repeated replay has the same result.
  */
@@ -36,120 +30,99 @@ public final class JournalReplay {
     private static final Logger LOG = LoggerFactory.getLogger(JournalReplay.class);
     private static final String SUFFIX = ".journal";
 
+    private final Volume volume;
     private final Disk disk;
-    private final Path journal;
     private final Logs logs;
-    private final Function<TopicIdPartition, Path> pathOf;
 
-    private final Set<Path> restored = new LinkedHashSet<>();
-    private final List<Long> generations;
+    /** In the order of their entries. */
+    private final List<FoundFile> files = new ArrayList<>();
 
-    /** The logs that have come up so far, and whether their files are an older copy. */
-    private final Map<TopicIdPartition, Boolean> isOlderCopy = new HashMap<>();
+    private List<Path> restored = List.of();
+
+    private record FoundFile(Path path, long generation) {}
 
     /** The logs of the directory. */
     public interface Logs {
-        /** Is told of each entry, and returns whether its log is in the log directory. */
-        boolean journaled(JournalEntry entry);
+        /** Is told where the entries of a log end. */
+        void journaled(TopicIdPartition log, long endOffset);
 
         /** Returns the offset up to which a log was on disk. Compaction may have moved records before it. */
         long settledTo(TopicIdPartition log);
+
+        /** Returns the base offset of the segment with a log's recovery point. */
+        long settledSegment(TopicIdPartition log);
 
         /** Whether a log's directory has records before its recovery point that were truncated since. */
         boolean hasReturnedRecords(TopicIdPartition log) throws IOException;
     }
 
-    /**
-     * Finds the journal's files.
-     *
-     * @param pathOf returns the directory of a log
-     */
-    public JournalReplay(Disk disk, Path journal, Logs logs, Function<TopicIdPartition, Path> pathOf)
-            throws IOException {
-        this.disk = disk;
-        this.journal = journal;
+    /** Finds the journal's files. */
+    public JournalReplay(Volume volume, Logs logs) throws IOException {
+        this.volume = volume;
+        this.disk = volume.disk();
         this.logs = logs;
-        this.pathOf = pathOf;
-        this.generations = List.copyOf(SegmentName.offsetsOf(disk.list(journal), SUFFIX));
+        var reader = new JournalReader(disk);
+        for (long name : SegmentName.offsetsOf(disk.list(volume.journal()), SUFFIX)) {
+            Path path = pathOf(volume.journal(), name);
+            OptionalLong generation = reader.generation(path);
+            if (generation.isEmpty()) {
+                LOG.warn("{} has no valid head, and is ignored: a crash interrupted its creation", path);
+            }
+            files.add(new FoundFile(path, Math.max(name, generation.orElse(name))));
+        }
+        files.sort(Comparator.comparingLong(FoundFile::generation));
     }
 
+    /** A file is named after its first generation. */
     static Path pathOf(Path journal, long generation) {
         return SegmentName.path(journal, generation, SUFFIX);
     }
 
-    /** Returns the number of the newest file, 0 without one. */
+    /** Returns the highest generation, 0 without a file. */
     public long generation() {
-        return generations.isEmpty() ? 0 : generations.getLast();
+        return files.isEmpty() ? 0 : files.getLast().generation();
     }
 
     /** Writes all entries back. */
     public void run() throws IOException {
-        for (long generation : generations) {
-            JournalReader.read(disk, pathOf(journal, generation), entry -> {
-                if (logs.journaled(entry)) {
-                    restore(entry);
+        Map<TopicIdPartition, Integer> discards = new HashMap<>();
+        readAll(entry -> {
+            if (entry.isDiscard()) {
+                discards.merge(entry.partition(), 1, Integer::sum);
+            }
+        });
+        try (var segments = new SegmentRestore(volume, logs)) {
+            readAll(entry -> {
+                if (entry.isDiscard()) {
+                    discards.computeIfPresent(entry.partition(), (_, left) -> left == 1 ? null : left - 1);
+                } else if (!discards.containsKey(entry.partition())) {
+                    segments.restore(entry);
                 }
             });
+            restored = segments.finish();
         }
     }
 
-    private void restore(JournalEntry entry) throws IOException {
-        Path log = pathOf.apply(entry.partition());
-        Path file = SegmentName.path(log, entry.segmentBaseOffset(), SegmentName.LOG);
-        if (entry.endOffset() <= logs.settledTo(entry.partition()) || !disk.exists(file)) {
-
-            return;
-        }
-        if (!isOlderCopy.containsKey(entry.partition())) {
-            isOlderCopy.put(entry.partition(), logs.hasReturnedRecords(entry.partition()));
-        }
-        ByteBuffer present = read(file, entry);
-        if (isOlderCopy.merge(entry.partition(), startsWithOtherBatch(present, entry), Boolean::logicalOr)) {
-            return;
-        }
-        if (!present.equals(entry.bytes())) {
-            try (FileChannel channel = disk.openToWrite(file)) {
-                channel.position(entry.position());
-                Utils.writeFully(channel, entry.bytes().duplicate());
-            }
-        }
-        restored.add(file);
-    }
-
-    /** Returns the bytes in the place of an entry. They mostly equal it if only the process ended, not the machine. */
-    private ByteBuffer read(Path file, JournalEntry entry) throws IOException {
-        try (FileChannel channel = disk.openToRead(file)) {
-            ByteBuffer present = ByteBuffer.allocate(entry.bytes().remaining());
-            var _ = Reads.fully(channel, present, entry.position()); // the file may end earlier
-            return present.flip();
+    private void readAll(JournalReader.Sink sink) throws IOException {
+        var reader = new JournalReader(disk);
+        for (FoundFile file : files) {
+            reader.read(file.path(), sink);
         }
     }
 
-    /** A lost sector has zeros, and a flipped bit changes one field. A batch of another leader differs in epoch and checksum. */
-    private static boolean startsWithOtherBatch(ByteBuffer present, JournalEntry entry) {
-        ByteBuffer own = entry.bytes().slice();
-        return present.remaining() >= RecordBatchFormat.HEADER_SIZE
-                && present.get(RecordBatchFormat.MAGIC) == own.get(RecordBatchFormat.MAGIC)
-                && RecordBatchFormat.baseOffset(present, 0) == RecordBatchFormat.baseOffset(own, 0)
-                && RecordBatchFormat.leaderEpoch(present, 0) != RecordBatchFormat.leaderEpoch(own, 0)
-                && RecordBatchFormat.crc(present, 0) != RecordBatchFormat.crc(own, 0);
-    }
-
-    /** Flushes the restored entries, and deletes the journal's files. */
+    /** Flushes the restored entries, and deletes the journal's files in the order that {@link SpareFiles} explains. */
     public void finish() throws IOException {
-        for (Path file : restored) {
-            flush(file);
-        }
-        for (long generation : generations) {
-            disk.delete(pathOf(journal, generation));
-        }
-        if (!generations.isEmpty()) {
-            disk.syncDirectory(journal);
+        // A killed process may have emptied a file in the page cache only.
+        ParallelFlush.forEach(files, file -> flush(file.path()), ParallelFlush.THREADS_MAX, volume.helpers());
+        ParallelFlush.forEach(restored, this::flush, ParallelFlush.THREADS_MAX, volume.helpers());
+        for (FoundFile file : files) {
+            disk.delete(file.path());
+            disk.syncDirectory(volume.journal());
         }
     }
 
     private void flush(Path file) throws IOException {
-        try (FileChannel channel = disk.openToRead(file)) {
+        try (FileChannel channel = new PatientDisk(disk).openToRead(file)) {
             channel.force(false);
         } catch (NoSuchFileException e) {
             LOG.debug("{} was deleted before it was flushed", file, e);

@@ -34,6 +34,9 @@ public final class LogFlush {
     /** Everything before this position is on disk, in the log's files or in the journal. */
     private LogPosition covered;
 
+    /** Whether the journal may have entries of the log that are not discarded. */
+    private boolean hasEntries;
+
     public LogFlush(Disk disk, LogState state) {
         this.disk = new PatientDisk(disk);
         this.state = state;
@@ -189,8 +192,20 @@ public final class LogFlush {
     /** Reports that the journal has made the log durable up to a position. */
     void journaled(LogPosition end) {
         covered = end;
+        hasEntries = true;
         state.journaledTo(end.offset());
         state.advanceDurable(end);
+    }
+
+    LogPosition covered() {
+        return covered;
+    }
+
+    /** Returns whether the journal has got entries of the log since the last call. */
+    boolean takeHasEntries() {
+        boolean had = hasEntries;
+        hasEntries = false;
+        return had;
     }
 
     /** Lets the next flush close the log's files instead, and then run a callback. Called by the log's writer after its last append. */

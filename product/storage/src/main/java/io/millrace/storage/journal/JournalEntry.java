@@ -12,4 +12,10 @@ import org.apache.kafka.common.TopicIdPartition;
  * @param bytes whole batches
  */
 public record JournalEntry(
-        TopicIdPartition partition, long segmentBaseOffset, int position, long endOffset, ByteBuffer bytes) {}
+        TopicIdPartition partition, long segmentBaseOffset, int position, long endOffset, ByteBuffer bytes) {
+
+    /** Whether it has no bytes, and instead discards all earlier entries of its log. */
+    public boolean isDiscard() {
+        return position == JournalFormatV3.DISCARD_POSITION;
+    }
+}

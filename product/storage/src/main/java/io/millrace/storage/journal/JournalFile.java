@@ -1,5 +1,6 @@
 package io.millrace.storage.journal;
 
+import io.millrace.storage.disk.DirectIo;
 import io.millrace.storage.disk.Disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -9,10 +10,11 @@ import java.nio.file.Path;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
- * Writes a journal file. An entry is durable when the {@link #force} after it has returned. Used by one thread.
+ * Writes a journal file, with direct I/O if the file system has it. An entry is durable when the {@link #force} after it has returned.
+ * Used by one thread.
  *
  * <p>Overwriting a file is much faster than extending it: a flush of new bytes waits until the file system has committed its metadata, and the
- * data of other files before. So a file is not replaced when it is full, but written from the start again.
+ * data of other files before. So files are filled with zeros before they are used, and are used again.
  */
 public final class JournalFile implements AutoCloseable {
     /** An entry's bytes may be up to this many. */
@@ -20,52 +22,56 @@ public final class JournalFile implements AutoCloseable {
 
     private static final int FRAME_BYTES_MAX = 512 << 10;
     private static final int NAME_BYTES_MAX = 1 << 10;
+    private static final byte[] ZEROS = new byte[DirectIo.BLOCK_BYTES];
 
     private final FileChannel channel;
+    private final long generation;
 
     /** The frame that is being filled. */
     private final ByteBuffer buffer;
 
     private boolean hasFrame;
-    private long generation;
-    private long size;
+    private long size = JournalFormatV3.padded(JournalFormatV1.HEAD_BYTES);
 
-    private JournalFile(FileChannel channel, ByteBuffer buffer) {
+    private JournalFile(FileChannel channel, long generation, ByteBuffer buffer) {
         this.channel = channel;
+        this.generation = generation;
         this.buffer = buffer;
     }
 
-    /** Allocates a buffer, which all files of a journal can use one after the other. */
+    /** Allocates a buffer for {@link #open}, which all files of a journal can use one after the other. */
     public static ByteBuffer buffer() {
-        return ByteBuffer.allocateDirect(FRAME_BYTES_MAX + NAME_BYTES_MAX + ENTRY_BYTES_MAX);
+        return DirectIo.alignedBuffer(FRAME_BYTES_MAX + NAME_BYTES_MAX + ENTRY_BYTES_MAX);
     }
 
-    /** Creates a file. Its name is durable when this returns. */
-    public static JournalFile create(Disk disk, Path file, long generation, ByteBuffer buffer) throws IOException {
-        JournalFile journal = new JournalFile(disk.openToWrite(file), buffer);
-        journal.begin(generation);
-        Path parent = file.getParent();
-        if (parent != null) {
-            disk.syncDirectory(parent);
+    /**
+     * Removes all entries of a file durably, by giving it another generation. Creates a missing file, whose name the caller makes durable.
+     *
+     * @param generation higher than any that the file has had
+     * @param bytes a shorter file is extended to this size with zeros
+     * @param aligned a buffer from {@link DirectIo#alignedBuffer}. Its size is that of the writes
+     * @return the size of the file
+     */
+    public static long empty(Disk disk, Path file, long generation, long bytes, ByteBuffer aligned) throws IOException {
+        try (FileChannel channel = disk.openToWriteUncached(file)) {
+            long size = channel.size();
+            aligned.clear().put(JournalFormatV3.head(generation));
+            size = Math.max(size, write(channel, padded(aligned), 0));
+            while (size < bytes) {
+                aligned.clear();
+                while (aligned.hasRemaining() && size + aligned.position() < bytes) {
+                    aligned.put(ZEROS);
+                }
+                size += write(channel, aligned, size);
+            }
+            force(channel);
+            return size;
         }
-        return journal;
     }
 
-    private void begin(long newGeneration) throws IOException {
-        generation = newGeneration;
-        size = 0;
-        hasFrame = false;
-        buffer.clear().put(JournalFormatV2.head(newGeneration));
-        writeBuffer();
-    }
-
-    /** Removes all entries durably, and writes the next ones from the start of the file. */
-    public void restart(long newGeneration) throws IOException {
-        if (newGeneration <= generation) {
-            throw new IllegalArgumentException("generation " + newGeneration + " does not follow " + generation);
-        }
-        begin(newGeneration);
-        channel.force(false);
+    /** Opens a file for entries, after {@link #empty} has given it this generation. */
+    public static JournalFile open(Disk disk, Path file, long generation, ByteBuffer buffer) throws IOException {
+        return new JournalFile(disk.openToWriteUncached(file), generation, buffer);
     }
 
     /** Reads the bytes of an entry. */
@@ -98,6 +104,11 @@ public final class JournalFile implements AutoCloseable {
         }
     }
 
+    /** Adds an entry that discards all earlier ones of a log. */
+    public void discard(TopicIdPartition log) throws IOException {
+        add(new JournalEntry(log, -1, JournalFormatV3.DISCARD_POSITION, -1, ByteBuffer.allocate(0)), 0, (_, _) -> {});
+    }
+
     /** Writes the entries that are only in memory. */
     public void writeFrame() throws IOException {
         if (hasFrame) {
@@ -106,24 +117,39 @@ public final class JournalFile implements AutoCloseable {
             ByteBuffer entries = buffer.slice(entriesStart, buffer.position() - entriesStart);
             buffer.putInt(0, entries.remaining())
                     .putInt(JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(generation, entries));
-            writeBuffer();
+            size += write(channel, padded(buffer), size);
         }
     }
 
-    private void writeBuffer() throws IOException {
-        buffer.flip();
-        while (buffer.hasRemaining()) {
-            size += channel.write(buffer, size);
+    private static ByteBuffer padded(ByteBuffer filled) {
+        return filled.put(ZEROS, 0, JournalFormatV3.padded(filled.position()) - filled.position());
+    }
+
+    /** Writes the bytes before a buffer's position, and returns their number. */
+    private static int write(FileChannel channel, ByteBuffer filled, long at) throws IOException {
+        filled.flip();
+        while (filled.hasRemaining()) {
+            channel.write(filled, at + filled.position());
         }
+        return filled.limit();
     }
 
     /** Makes all entries durable. */
     public void force() throws IOException {
         writeFrame();
-        channel.force(false);
+        force(channel);
     }
 
-    /** Number of bytes written since the start of the file. */
+    /** A failed flush counts as a failure of the disk, whatever the reason: the contents of the file are unknown after it. */
+    private static void force(FileChannel channel) throws IOException {
+        try {
+            channel.force(false);
+        } catch (IOException e) {
+            throw new IOException("a flush of the journal has failed", e);
+        }
+    }
+
+    /** Position of the next frame. */
     public long size() {
         return size;
     }

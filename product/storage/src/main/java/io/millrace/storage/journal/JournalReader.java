@@ -8,77 +8,115 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Reads the entries of a journal file, up to the last valid frame. A frame after that was torn by a crash and never acknowledged. */
+/**
+ * Reads the entries of journal files, up to the last valid frame of each. A frame after that was torn by a crash and never acknowledged.
+ * Used by one thread.
+ */
 public final class JournalReader {
-    private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
+    /** Larger than any frame of any version. */
+    private static final int WINDOW_BYTES = 1 << 20;
+
+    private final Disk disk;
+
+    /** A part of the file that is being read. Allocated for the first file. */
+    private ByteBuffer window = ByteBuffer.allocate(0);
+
+    private long windowStart;
 
     /** Receives the entries. Their bytes are valid only during the call. */
     public interface Sink {
         void take(JournalEntry entry) throws IOException;
     }
 
-    /** Computes the checksum of a frame's entries. */
-    private interface Checksum {
-        int of(ByteBuffer entries);
+    private record Head(long generation, boolean checksGeneration, boolean isPadded) {
+        int crc(ByteBuffer entries) {
+            return checksGeneration ? JournalFormatV2.crc(generation, entries) : Crc32c.of(entries);
+        }
+
+        int taken(int bytes) {
+            return isPadded ? JournalFormatV3.padded(bytes) : bytes;
+        }
     }
 
-    private JournalReader() {}
+    public JournalReader(Disk disk) {
+        this.disk = disk;
+    }
 
-    public static void read(Disk disk, Path file, Sink sink) throws IOException {
+    /** Returns the generation in a file's head, which orders the files. Empty without a valid head. */
+    public OptionalLong generation(Path file) throws IOException {
         try (FileChannel channel = disk.openToRead(file)) {
-            Checksum checksum = checksum(channel);
-            if (checksum == null) {
-                LOG.warn("{} has no valid head, and is ignored: a crash interrupted its creation", file);
+            Head head = head(channel);
+            return head == null ? OptionalLong.empty() : OptionalLong.of(head.generation());
+        }
+    }
+
+    /** Reads nothing from a file without a valid head. */
+    public void read(Path file, Sink sink) throws IOException {
+        try (FileChannel channel = disk.openToRead(file)) {
+            Head head = head(channel);
+            if (head == null) {
                 return;
             }
-            long size = channel.size();
-            long at = JournalFormatV1.HEAD_BYTES;
-            ByteBuffer entries = frame(channel, at, size, checksum);
+            window = (window.capacity() == 0 ? ByteBuffer.allocate(WINDOW_BYTES) : window).limit(0);
+            windowStart = 0;
+            long at = head.taken(JournalFormatV1.HEAD_BYTES);
+            ByteBuffer entries = frame(channel, at, head);
             while (entries.hasRemaining()) {
-                at += JournalFormatV1.FRAME_HEAD_BYTES + entries.remaining();
+                at += head.taken(JournalFormatV1.FRAME_HEAD_BYTES + entries.remaining());
                 while (entries.hasRemaining()) {
                     sink.take(entry(entries));
                 }
-                entries = frame(channel, at, size, checksum);
+                entries = frame(channel, at, head);
             }
         }
     }
 
-    /** Returns null without a valid head. */
-    private static @Nullable Checksum checksum(FileChannel channel) throws IOException {
+    private static @Nullable Head head(FileChannel channel) throws IOException {
         ByteBuffer head = ByteBuffer.allocate(JournalFormatV1.HEAD_BYTES);
         if (!Reads.fully(channel, head, 0)) {
             return null;
         }
-        if (JournalFormatV2.isHead(head)) {
-            long generation = JournalFormatV2.generation(head);
-            return entries -> JournalFormatV2.crc(generation, entries);
+        long generation = JournalFormatV2.generation(head);
+        if (JournalFormatV3.isHead(head)) {
+            return new Head(generation, true, true);
         }
-        return JournalFormatV1.isHead(head) ? Crc32c::of : null;
+        if (JournalFormatV2.isHead(head)) {
+            return new Head(generation, true, false);
+        }
+        return JournalFormatV1.isHead(head) ? new Head(generation, false, false) : null;
     }
 
     /** Returns the entries of the frame at a position. None without a valid frame. */
-    private static ByteBuffer frame(FileChannel channel, long at, long size, Checksum checksum) throws IOException {
-        ByteBuffer head = ByteBuffer.allocate(JournalFormatV1.FRAME_HEAD_BYTES);
-        if (!Reads.fully(channel, head, at)) {
+    private ByteBuffer frame(FileChannel channel, long at, Head head) throws IOException {
+        ByteBuffer frameHead = bytes(channel, at, JournalFormatV1.FRAME_HEAD_BYTES);
+        int bytes = frameHead.hasRemaining() ? frameHead.getInt(0) : 0;
+        if (bytes <= 0 || bytes > WINDOW_BYTES) {
             return ByteBuffer.allocate(0);
         }
-        int bytes = head.getInt(0);
-        if (bytes <= 0 || bytes > size - at - JournalFormatV1.FRAME_HEAD_BYTES) {
-            return ByteBuffer.allocate(0);
+        int crc = frameHead.getInt(JournalFormatV1.FRAME_CRC);
+        ByteBuffer entries = bytes(channel, at + JournalFormatV1.FRAME_HEAD_BYTES, bytes);
+        return head.crc(entries) == crc ? entries : ByteBuffer.allocate(0);
+    }
+
+    /** Returns bytes at or behind those of the last call, which become invalid. None if the file ends within them. */
+    private ByteBuffer bytes(FileChannel channel, long at, int count) throws IOException {
+        if (at + count > windowStart + window.limit()) {
+            windowStart = at;
+            window.clear();
+            // The window is not filled up, so that an unreadable block behind the last frame does no harm.
+            for (int read = 0; read >= 0 && window.position() < count; ) {
+                read = channel.read(window, at + window.position());
+            }
+            window.flip();
         }
-        ByteBuffer entries = ByteBuffer.allocate(bytes);
-        boolean complete = Reads.fully(channel, entries, at + JournalFormatV1.FRAME_HEAD_BYTES);
-        entries.flip();
-        return complete && checksum.of(entries) == head.getInt(JournalFormatV1.FRAME_CRC)
-                ? entries
-                : ByteBuffer.allocate(0);
+        return at + count > windowStart + window.limit()
+                ? ByteBuffer.allocate(0)
+                : window.slice((int) (at - windowStart), count);
     }
 
     private static JournalEntry entry(ByteBuffer from) {

@@ -3,7 +3,7 @@
  *
  * <pre>
  * {@link io.millrace.storage.journal.JournalFile}       writes a file
- * {@link io.millrace.storage.journal.JournalFormatV2}   the format it writes; {@link io.millrace.storage.journal.JournalFormatV1} is only read
+ * {@link io.millrace.storage.journal.JournalFormatV3}   the format it writes; the earlier versions are only read
  * {@link io.millrace.storage.journal.JournalReader}     reads the {@link io.millrace.storage.journal.JournalEntry entries} after a crash
  * </pre>
  */

@@ -5,6 +5,7 @@ import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.segment.MaxTimestamp;
+import io.millrace.system.Crc32c;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -14,8 +15,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Map.Entry;
+import java.util.Optional;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The checkpoint of a log directory: for each log its start offset, its recovery point and its leader epochs. A
@@ -51,8 +55,12 @@ import org.apache.kafka.common.Uuid;
  * then (missing in the same files):
  *  0  8  generation, see {@link CheckpointFile}
  * </pre>
+ *
+ * While few of many logs change, only their entries are written, to {@code checkpoint-changes}. That file has the same format. In the place of
+ * the generation it has the CRC-32C of the checkpoint's contents, and with any other checkpoint it is ignored.
  */
 public final class Checkpoint {
+    private static final Logger LOG = LoggerFactory.getLogger(Checkpoint.class);
     private static final CheckedFile FORMAT = new CheckedFile(0x4d4c4350, (short) 1);
     private static final int FIXED = 62;
     private static final int EPOCH = 12;
@@ -123,7 +131,12 @@ public final class Checkpoint {
     /** @param generation 0 if the file has none */
     record Contents(Map<TopicIdPartition, Point> points, long generation) {}
 
-    static void write(Disk disk, Path file, Map<TopicIdPartition, Point> points, long generation) throws IOException {
+    static Path changesOf(Path file) {
+        return file.resolveSibling(file.getFileName() + "-changes");
+    }
+
+    /** Returns the checksum of the contents. */
+    static int write(Disk disk, Path file, Map<TopicIdPartition, Point> points, long generation) throws IOException {
         Map<TopicIdPartition, Point> copy = new HashMap<>(points);
         Map<String, byte[]> names = new HashMap<>();
         int size = Integer.BYTES + Long.BYTES;
@@ -148,6 +161,7 @@ public final class Checkpoint {
         copy.values().forEach(point -> contents.putLong(point.start().offset()));
         copy.values().forEach(point -> point.expected().writeTo(contents));
         FORMAT.write(disk, file, contents.putLong(generation).flip());
+        return Crc32c.of(contents);
     }
 
     private static void put(ByteBuffer contents, TopicIdPartition log, Point point, byte[] name) {
@@ -177,8 +191,26 @@ public final class Checkpoint {
     }
 
     static Contents readContents(Disk disk, Path file) throws IOException {
+        Optional<ByteBuffer> bytes = FORMAT.read(disk, file);
+        if (bytes.isEmpty()) {
+            return new Contents(new HashMap<>(), 0);
+        }
+        int checksum = Crc32c.of(bytes.get());
+        Contents all = parse(bytes.get());
+        try {
+            FORMAT.read(disk, changesOf(file))
+                    .filter(ByteBuffer::hasRemaining)
+                    .map(Checkpoint::parse)
+                    .filter(changes -> changes.generation() == checksum)
+                    .ifPresent(changes -> all.points().putAll(changes.points()));
+        } catch (CorruptFileException e) {
+            LOG.warn("{}. More of the logs is checked when they are opened", e.getMessage());
+        }
+        return all;
+    }
+
+    private static Contents parse(ByteBuffer contents) {
         Map<TopicIdPartition, Point> points = new HashMap<>();
-        ByteBuffer contents = FORMAT.read(disk, file).orElseGet(() -> ByteBuffer.allocate(4));
         int count = contents.getInt();
         List<TopicIdPartition> logs = new ArrayList<>();
         for (int i = 0; i < count; i++) {

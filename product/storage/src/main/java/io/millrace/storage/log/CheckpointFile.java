@@ -28,6 +28,9 @@ public final class CheckpointFile {
     private long generation = 1;
     private boolean mayBeOutdated;
 
+    /** The checksum of the checkpoint that this process has written last. */
+    private int checksum;
+
     CheckpointFile(Path logDirectory) {
         this.file = logDirectory.resolve(Volume.CHECKPOINT);
         this.generationFile = logDirectory.resolve("checkpoint-generation");
@@ -73,17 +76,24 @@ public final class CheckpointFile {
     /** Writes another file with entries, which counts until the next generation. */
     public void writeCurrent(Disk disk, Path entries, Map<TopicIdPartition, Checkpoint.Point> points)
             throws IOException {
-        Checkpoint.write(disk, entries, points, generation);
+        var _ = Checkpoint.write(disk, entries, points, generation);
     }
 
     public void write(Disk disk, Map<TopicIdPartition, Checkpoint.Point> points) throws IOException {
-        writeCurrent(disk, file, points);
+        checksum = Checkpoint.write(disk, file, points, generation);
+        disk.delete(Checkpoint.changesOf(file));
+    }
+
+    /** Writes all entries that have changed since this process has last written the whole checkpoint. */
+    public void writeChanges(Disk disk, Map<TopicIdPartition, Checkpoint.Point> changes) throws IOException {
+        var _ = Checkpoint.write(disk, Checkpoint.changesOf(file), changes, checksum);
     }
 
     /** Writes a checkpoint that makes the earlier ones invalid. */
     public void writeNextGeneration(Disk disk, Map<TopicIdPartition, Checkpoint.Point> points) throws IOException {
-        Checkpoint.write(disk, file, points, generation + 1);
+        checksum = Checkpoint.write(disk, file, points, generation + 1);
         generation++;
+        disk.delete(Checkpoint.changesOf(file));
         OptionalFiles.write(
                 disk,
                 generationFile,

@@ -6,6 +6,8 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.segment.TransactionIndex;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Queue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
@@ -45,6 +47,8 @@ public final class LogState {
     private volatile int leaderEpoch = -1;
     private final AtomicReference<@Nullable Refusal> refusal = new AtomicReference<>();
     private @Nullable LogListener listener;
+    private final AtomicBoolean hasChanged = new AtomicBoolean();
+    private volatile @Nullable Queue<LogState> changedLogs;
 
     /** The reason why a log rejects requests. */
     public record Refusal(Errors error, String message) {
@@ -80,6 +84,7 @@ public final class LogState {
 
     public void reconfigure(LogConfig changed) {
         config = changed;
+        changed();
     }
 
     public SegmentList segments() {
@@ -134,7 +139,10 @@ public final class LogState {
     }
 
     public void committed(long offset) {
-        committed = offset;
+        if (committed != offset) {
+            committed = offset;
+            changed();
+        }
     }
 
     /** The offset of the first damage that the producers were loaded across. {@link Long#MAX_VALUE} without one. */
@@ -170,6 +178,7 @@ public final class LogState {
 
     public void flushed(LogPosition position) {
         flushed = position;
+        changed();
         Runnable callback = onFlush;
         if (callback != null) {
             callback.run();
@@ -183,6 +192,7 @@ public final class LogState {
 
     public void journaledTo(long offset) {
         journaledOffset = offset;
+        changed();
     }
 
     /** See {@link io.millrace.storage.PartitionLog#lostEndOffset}. */
@@ -269,6 +279,7 @@ public final class LogState {
     public void grewTo(LogPosition newEnd) {
         cachedTail.grew(newEnd.offset(), newEnd.position() - end.position());
         end = newEnd;
+        changed();
         inform(observer -> observer.appended(newEnd));
         flushTarget = newEnd;
         if (config.durability() == LogConfig.Durability.MEMORY) {
@@ -279,7 +290,26 @@ public final class LogState {
     /** Publishes the same end in a new segment. */
     public void rolledTo(LogPosition newEnd) {
         end = newEnd;
+        changed();
         flushTarget = newEnd;
+    }
+
+    /** Lets the log enter a queue now, and whenever it changes after {@link #takeChanges}. So checkpoints need not look at idle logs. */
+    public void reportChangesTo(Queue<LogState> queue) {
+        changedLogs = queue;
+        changed();
+    }
+
+    public void changed() {
+        Queue<LogState> queue = changedLogs;
+        if (queue != null && !hasChanged.get() && hasChanged.compareAndSet(false, true)) {
+            queue.add(this);
+        }
+    }
+
+    /** Called after the log has left the queue, and before its state is read. */
+    public void takeChanges() {
+        hasChanged.set(false);
     }
 
     public synchronized void advanceDurable(LogPosition position) {

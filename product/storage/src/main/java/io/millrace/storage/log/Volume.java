@@ -16,8 +16,10 @@ import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -55,6 +57,7 @@ public final class Volume {
     private final CheckpointFile checkpointFile;
     private final Optional<Preallocator> preallocator;
     private final Map<String, TopicIdPartition> assigned = new ConcurrentHashMap<>();
+    private final Queue<LogState> changedLogs = new ConcurrentLinkedQueue<>();
     private volatile long producerIdExpirationMs;
 
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
@@ -180,6 +183,11 @@ public final class Volume {
         return assigned;
     }
 
+    /** The open logs that have changed since their last checkpoint. */
+    public Queue<LogState> changedLogs() {
+        return changedLogs;
+    }
+
     public boolean has(TopicIdPartition partition) {
         return partition.equals(assigned.get(LogNames.of(partition)));
     }
@@ -294,6 +302,11 @@ public final class Volume {
             }
         };
         return new Refusal(Errors.KAFKA_STORAGE_ERROR, message);
+    }
+
+    /** Size of the volume at the last check of its free space, 0 before that. */
+    public long totalBytes() {
+        return totalBytes;
     }
 
     public boolean isShortOfSpace() {

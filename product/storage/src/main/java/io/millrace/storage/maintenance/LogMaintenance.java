@@ -71,8 +71,16 @@ public final class LogMaintenance implements Worker.Step {
         this.worker = threads.start("log-maintenance " + volume.path(), this);
     }
 
+    /** A {@link MaintenanceTask.SaveLog} waits for the next round, so that those of all logs share one write. */
     public void put(MaintenanceTask task) {
         inbox.add(task);
+        if (!(task instanceof MaintenanceTask.SaveLog)) {
+            worker.wake();
+        }
+    }
+
+    /** Starts a round for the logs that wait for it. Safe for any thread. */
+    public void startRound() {
         worker.wake();
     }
 
@@ -102,6 +110,7 @@ public final class LogMaintenance implements Worker.Step {
 
     /** Stops the thread after it has done everything queued before. */
     public void stop() {
+        put(new MaintenanceTask.Run(checkpoint::mergeChanges));
         worker.stop();
     }
 

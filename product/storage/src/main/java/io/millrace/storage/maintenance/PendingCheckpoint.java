@@ -18,6 +18,13 @@ final class PendingCheckpoint {
     private final Volume volume;
     private final Map<TopicIdPartition, Checkpoint.Point> points;
     private boolean changed;
+
+    /** The entries that differ from those at the last write of all entries. */
+    private final Map<TopicIdPartition, Checkpoint.Point> changes = new HashMap<>();
+
+    /** Number of entries that may be written as changes until a write of all entries costs less. 0 if that one is due. */
+    private int changesLeft;
+
     private boolean startsGeneration;
     private boolean isTruncating;
 
@@ -34,7 +41,10 @@ final class PendingCheckpoint {
     }
 
     void put(TopicIdPartition log, Checkpoint.Point point) {
-        changed |= !point.equals(points.put(log, point));
+        if (!point.equals(points.put(log, point))) {
+            changed = true;
+            changes.put(log, point);
+        }
     }
 
     void copy(TopicIdPartition from, TopicIdPartition to) {
@@ -65,14 +75,32 @@ final class PendingCheckpoint {
         return changed;
     }
 
+    /** Lets the next write leave all entries in one file, which is the only one that earlier releases read. */
+    void mergeChanges() {
+        changed |= !changes.isEmpty();
+        changesLeft = 0;
+    }
+
     void write() throws IOException {
+        if (!startsGeneration && changes.size() < changesLeft) {
+            volume.checkpointFile().writeChanges(disk, changes);
+            changesLeft -= changes.size();
+        } else {
+            changesLeft = 0; // after a failure it is unknown which entries the changes would refer to
+            writeAll();
+            changes.clear();
+            changesLeft = points.size();
+        }
+        changed = false;
+    }
+
+    private void writeAll() throws IOException {
         if (startsGeneration && !isTruncating) {
             volume.checkpointFile().writeNextGeneration(disk, points);
             startsGeneration = false;
         } else {
             volume.checkpointFile().write(disk, points);
         }
-        changed = false;
     }
 
     /** Writes the {@link SealedSegments} of a log if they have changed. */

@@ -16,6 +16,7 @@ import io.millrace.storage.flush.LogFlush;
 import io.millrace.storage.log.Checkpoint;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.LostEnd;
+import io.millrace.storage.log.SegmentBudget;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.producer.LastRecord;
@@ -35,7 +36,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 
 /** An open log in one log directory: its state, its writer, its reader and its flush state. Safe for any thread. */
 public final class SegmentedLog {
@@ -44,10 +44,6 @@ public final class SegmentedLog {
     private final LogFlush flush;
     private final LogWriter writer;
     private final LogReader reader;
-    private volatile @Nullable Progress checkpointed;
-
-    /** The part of a log's state that a checkpoint records and that changes with every append. */
-    private record Progress(LogPosition flushed, LogPosition end, long committed, long journaledOffset) {}
 
     private SegmentedLog(LogDirWorkers directory, LogFlush flush, LogWriter writer) {
         this.directory = directory;
@@ -84,7 +80,10 @@ public final class SegmentedLog {
             active = SegmentWriter.resume(volume.disk(), state.segments().last(), volume.nowMs());
             flush.resumed(active);
         }
-        return new SegmentedLog(directory, flush, new LogWriter(directory, flush, recovered, active));
+        var log = new SegmentedLog(directory, flush, new LogWriter(directory, flush, recovered, active));
+        state.reportChangesTo(volume.changedLogs());
+        volume.config().segments().add(log.heapBytes());
+        return log;
     }
 
     public LogDirWorkers directory() {
@@ -280,21 +279,25 @@ public final class SegmentedLog {
         return withWriter(log -> log.producers().lastRecords());
     }
 
-    /** Passes the log to the next checkpoint if it has changed since the last one. Called by the timer. */
-    public void checkpointIfChanged(int snapshotBytes) {
-        Progress now = new Progress(state.flushed(), state.end(), state.committed(), state.flushedOrJournaledOffset());
-        boolean changed = !now.equals(checkpointed) && !state.segments().isEmpty();
-        checkpointed = now;
-        if (changed || writer.isPreallocated()) {
-            checkpoint(snapshotBytes);
-        } else if (writer.mayHaveExpiredProducers()) {
+    public void expireProducersIfDue() {
+        if (producerCount() > 0 && writer.mayHaveExpiredProducers()) {
             var _ = runWithWriter(LogWriter::expireProducers);
         }
     }
 
-    /** Passes the log to the next checkpoint. See {@link LogWriter#checkpoint}. */
-    public void checkpoint(int snapshotBytes) {
-        var _ = runWithWriter(log -> log.checkpoint(snapshotBytes));
+    /** Estimates the heap that counts for the {@link SegmentBudget}. */
+    public long heapBytes() {
+        return (long) SegmentBudget.SEGMENT_BYTES * Math.max(0, state.segments().size() - 1) + writer.indexHeapBytes();
+    }
+
+    /** Passes the log to the next checkpoint. See {@link LogWriter#checkpoint}. Never fails: a paused log counts as changed instead. */
+    public CompletableFuture<?> checkpoint(int snapshotBytes) {
+        return runWithWriter(log -> log.checkpoint(snapshotBytes)).handle((_, failure) -> {
+            if (failure != null || writer.isPreallocated()) {
+                state.changed();
+            }
+            return this;
+        });
     }
 
     /** Finishes a segment if it is the active one, and completes when the recovery point on disk lies behind it. */
@@ -322,7 +325,7 @@ public final class SegmentedLog {
         return runWithWriter(log -> log.replace(cleaned, by, done)).thenCompose(log -> done);
     }
 
-    /** Ends all appends. Completes when the log's files are closed. */
+    /** Ends all appends. Completes when the log's files are closed, and no journal has anything of them. */
     public CompletableFuture<Void> retire() {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         return withWriter(LogQuery.Purpose.RETIRE, log -> {
@@ -330,6 +333,7 @@ public final class SegmentedLog {
                     return log;
                 })
                 .thenCompose(log -> closed)
+                .thenCompose(_ -> directory.flusher().whenReplayed())
                 .thenRun(() -> state.segments().all().forEach(Segment::retire));
     }
 

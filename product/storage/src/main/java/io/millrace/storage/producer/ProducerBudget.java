@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 /**
  * Divides the heap for producer entries between the logs of a store. Safe for any thread.
  *
- * <p>Logs count their new entries here, and the store replaces that count by the true one every second. So logs that are
+ * <p>Logs count their new entries here, and the store replaces that count by the true one from time to time. So logs that are
  * closed, moved or reopened need not give anything back. Near the limit, the store lets the logs with the most entries
  * evict some. At the limit, a log with more than an equal share evicts at once, which also bounds recovery.
  */
@@ -69,6 +69,11 @@ public final class ProducerBudget {
         }
     }
 
+    /** Whether a {@link #recount} would lead to evictions, unless the count is too high. */
+    public boolean isNearLimit() {
+        return budget.usedBytes() > budget.limitBytes(Priority.ADDITION);
+    }
+
     /**
      * Takes the true number of entries.
      *
@@ -80,7 +85,7 @@ public final class ProducerBudget {
         budget.measured(total * ENTRY_BYTES);
         logsWithEntries.set(
                 (int) Arrays.stream(entries).filter(count -> count > 0).count());
-        if (total * ENTRY_BYTES <= budget.limitBytes(Priority.ADDITION)) {
+        if (!isNearLimit()) {
             return OptionalInt.empty();
         }
         int[] ascending = Arrays.stream(entries).sorted().toArray();

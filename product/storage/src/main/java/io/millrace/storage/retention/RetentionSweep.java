@@ -12,6 +12,7 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.SegmentedLog;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,8 @@ public final class RetentionSweep {
     /** Used by the running sweep. */
     private final RetentionDueTimes dueTimes = new RetentionDueTimes();
 
-    /** The tiered logs at the last {@link #evictUploaded}. */
-    private Map<SegmentedLog, Evictable> evictable = Map.of();
+    /** The tiered logs as they were last seen. Guarded by this. */
+    private final Map<SegmentedLog, Evictable> evictable = new HashMap<>();
 
     /** The logs with segments that are due for eviction, and that the guard has not confirmed. */
     private final Set<TopicIdPartition> unconfirmed = ConcurrentHashMap.newKeySet();
@@ -75,7 +76,7 @@ public final class RetentionSweep {
         List<CompletableFuture<?>> pending = new ArrayList<>();
         try {
             for (SegmentedLog log : logs.all()) {
-                log.checkpoint(config.checkpointBytes());
+                var _ = log.checkpoint(config.checkpointBytes());
                 pending.add(apply(log));
             }
             directories.all().stream()
@@ -90,22 +91,31 @@ public final class RetentionSweep {
     }
 
     /** Evicts from the tiered logs that have more uploaded records or another configuration than at the last call, or wait for the guard. */
-    public void evictUploaded(List<SegmentedLog> open) {
-        Map<SegmentedLog, Evictable> seen = new HashMap<>();
+    public synchronized void evictUploaded(List<SegmentedLog> open) {
+        if (!evictable.isEmpty()) {
+            evictable.keySet().retainAll(new HashSet<>(open));
+        }
         Set<TopicIdPartition> waiting = Set.copyOf(unconfirmed);
         unconfirmed.removeAll(waiting);
-        for (SegmentedLog log : open) {
-            Tiering tiering = log.config().tiering();
-            if (tiering.enabled() && log.volume().isOnline()) {
-                Evictable now = new Evictable(tiering, Eviction.limit(log.state(), tiering.remote()));
-                seen.put(log, now);
-                boolean isDue = !now.equals(evictable.get(log)) || waiting.contains(log.partition());
-                if (isDue && tiering.remote().endOffset() > 0) {
-                    var _ = logged(log, Retention.evict(log, this::confirmedEnd));
-                }
-            }
+        open.forEach(log -> evictIfDue(log, waiting.contains(log.partition())));
+    }
+
+    /** As {@link #evictUploaded}, for some of the open logs. */
+    public synchronized void evictUploadedOfChanged(List<SegmentedLog> changed) {
+        changed.forEach(log -> evictIfDue(log, false));
+    }
+
+    private void evictIfDue(SegmentedLog log, boolean waitsForGuard) {
+        Tiering tiering = log.config().tiering();
+        if (!tiering.enabled() || !log.volume().isOnline()) {
+            evictable.remove(log);
+            return;
         }
-        evictable = seen;
+        Evictable now = new Evictable(tiering, Eviction.limit(log.state(), tiering.remote()));
+        boolean isDue = !now.equals(evictable.put(log, now)) || waitsForGuard;
+        if (isDue && tiering.remote().endOffset() > 0) {
+            var _ = logged(log, Retention.evict(log, this::confirmedEnd));
+        }
     }
 
     private CompletableFuture<?> apply(SegmentedLog log) {

@@ -110,6 +110,12 @@ final class IndexFile {
         return t == null ? 0 : t.count;
     }
 
+    /** Size of the buffer for those entries. */
+    int heapBytes() {
+        Tail t = tail;
+        return t == null ? 0 : t.bytes.capacity();
+    }
+
     /** Creates an empty file. */
     void create(Disk disk) throws IOException {
         try (FileChannel channel = disk.openToWrite(file.path())) {

@@ -44,6 +44,10 @@ final class SegmentIndexes {
     private final IndexFile times;
     private long bytesSinceEntry;
     private long bytesInTail;
+
+    /** Number of entries of the tail that {@link #freeHeap} has written. */
+    private int writtenOfTail;
+
     private long lastTimeEntry = NO_TIMESTAMP;
     private long indexedOffset = NOT_INDEXED;
 
@@ -183,12 +187,25 @@ final class SegmentIndexes {
 
     /** Whether so many entries are only in memory that they should be written to the files. */
     boolean hasLongTail() {
-        return offsets.entriesInMemory() >= TAIL_ENTRIES || bytesInTail >= TAIL_BYTES;
+        return writtenOfTail + offsets.entriesInMemory() >= TAIL_ENTRIES || bytesInTail >= TAIL_BYTES;
+    }
+
+    int heapBytes() {
+        return offsets.heapBytes() + times.heapBytes();
+    }
+
+    /** Writes the entries in memory to the files. The {@link #indexedOffset} stays, so that the next checkpoint need not flush them. */
+    void freeHeap(Disk disk) throws IOException {
+        int entries = offsets.entriesInMemory();
+        times.writeTail(disk);
+        offsets.writeTail(disk);
+        writtenOfTail += entries;
     }
 
     /** Writes the entries in memory to the files, without a flush. */
     void writeTails(Disk disk) throws IOException {
         bytesInTail = 0;
+        writtenOfTail = 0;
         times.writeTail(disk);
         offsets.writeTail(disk);
         int entries = offsets.entries();

@@ -52,6 +52,12 @@ public final class SegmentWriter {
      */
     private @Nullable IOException failure;
 
+    /** Size of the segment before the last flush. Guarded by the lock. */
+    private int flushedBytes;
+
+    /** Size of the segment when its file was last closed with unflushed writes, 0 if they were flushed since. Guarded by the lock. */
+    private int closedBytes;
+
     /** State of the indexes before the first staged batch, null if no batch is staged. */
     private @Nullable Mark beforeStaged;
 
@@ -63,6 +69,7 @@ public final class SegmentWriter {
         this.createdMs = createdMs;
         this.stableHash = hashOf(segment);
         this.position = segment.sizeInBytes();
+        this.flushedBytes = position;
     }
 
     /** Creates a new segment. Its file is created at once, because the file's name records the end offset of the log. */
@@ -260,12 +267,26 @@ public final class SegmentWriter {
      */
     public void writeLongIndexTails() throws IOException {
         if (segment.indexes().hasLongTail()) {
-            try {
-                segment.indexes().writeTails(disk);
-            } catch (IOException e) {
-                if (!DiskFault.mayPass(e)) {
-                    throw e;
-                }
+            writeIndexes(segment.indexes()::writeTails);
+        }
+    }
+
+    /** The heap of the index entries that are only in memory. Safe for any thread. */
+    public int indexHeapBytes() {
+        return segment.indexes().heapBytes();
+    }
+
+    /** Writes those entries to the files. They stay in memory if the disk is full. */
+    public void freeIndexHeap() throws IOException {
+        writeIndexes(segment.indexes()::freeHeap);
+    }
+
+    private void writeIndexes(IoConsumer<Disk> write) throws IOException {
+        try {
+            write.accept(disk);
+        } catch (IOException e) {
+            if (!DiskFault.mayPass(e)) {
+                throw e;
             }
         }
     }
@@ -296,23 +317,40 @@ public final class SegmentWriter {
         }
     }
 
-    /** Whether something was written since the last {@link #force}. */
-    public boolean isDirty() {
-        return dirty;
-    }
-
     /** Flushes everything that was written before the call. */
     public void force() throws IOException {
         flushIfDirty(file -> {
             dirty = false;
+            int size = segment.sizeInBytes();
             file.force(false);
             segment.transactions().force();
+            requireIntact(file, flushedBytes, closedBytes);
+            flushedBytes = size;
+            closedBytes = 0;
         });
+    }
+
+    /** Linux can forget that the write-back of a closed file has failed. It has then dropped the pages, so reading them shows the loss. */
+    private void requireIntact(FileChannel file, int from, int to) throws IOException {
+        if (from >= to) {
+            return;
+        }
+        BatchCursor cursor = new BatchCursor(file, from, to, BatchCursor.SCAN_BYTES);
+        while (!cursor.hasReachedLimit()) {
+            if (!cursor.next() || !cursor.hasValidChecksum()) {
+                throw new IOException("The disk has lost the write at position " + cursor.position() + " of "
+                        + segment.log().path());
+            }
+        }
     }
 
     /** Flushes some written bytes ahead of the next {@link #force}. */
     public void forceRange(long from, long bytes) throws IOException {
-        flushIfDirty(file -> disk.forceRange(file, from, bytes));
+        flushIfDirty(file -> {
+            if (file.equals(channel)) { // else it is open only for reading
+                disk.forceRange(file, from, bytes);
+            }
+        });
     }
 
     private void flushIfDirty(IoConsumer<FileChannel> flush) throws IOException {
@@ -323,12 +361,23 @@ public final class SegmentWriter {
             }
             if (dirty && channel != null) {
                 flush.accept(OsError.whenFilesCanBeOpened(this::openChannel));
+            } else if (dirty) {
+                flushClosed(flush);
             }
         } catch (IOException e) {
             failure = failure == null ? e : failure;
             throw e;
         } finally {
             forcing.unlock();
+        }
+    }
+
+    /** Flushes through a descriptor of its own. The file may have been deleted. */
+    private void flushClosed(IoConsumer<FileChannel> flush) throws IOException {
+        try (FileChannel file = new PatientDisk(disk).openToRead(segment.log().path())) {
+            flush.accept(file);
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} was deleted before it was flushed", segment.log().path(), e);
         }
     }
 
@@ -343,17 +392,23 @@ public final class SegmentWriter {
         return wasUsed;
     }
 
+    /** Whether only a flush lets {@link #closeIfIdle} succeed. */
+    public boolean hasUnflushedTransactions() {
+        return segment.transactions().isDirty();
+    }
+
     /**
-     * Closes the file if everything in it is flushed and it has no preallocated tail. The next {@link #write} opens it again. Called by the
-     * writing thread.
+     * Closes the file, unless it has a preallocated tail or is being flushed. The next write or flush opens it again. Called by the writing thread.
      */
-    public boolean closeIfFlushed() throws IOException {
-        if (dirty || tail.end() > 0 || !forcing.tryLock()) {
-            return false;
+    public void closeIfIdle() throws IOException {
+        if (tail.end() > 0 || !forcing.tryLock()) {
+            return;
         }
         try {
-            close();
-            return true;
+            if (!hasUnflushedTransactions()) {
+                closedBytes = dirty ? segment.sizeInBytes() : 0;
+                closeFiles();
+            }
         } finally {
             forcing.unlock();
         }
@@ -370,11 +425,7 @@ public final class SegmentWriter {
      */
     public void forceSealed() throws IOException {
         trim();
-        try (FileChannel file = new PatientDisk(disk).openToRead(segment.log().path())) {
-            file.force(false);
-        } catch (NoSuchFileException e) {
-            LOG.debug("{} was deleted before it was flushed", segment.log().path(), e);
-        }
+        flushClosed(file -> file.force(false));
         forceIndexes();
     }
 
@@ -383,16 +434,22 @@ public final class SegmentWriter {
         segment.indexes().force(new PatientDisk(disk));
     }
 
+    /** Closes the files for good. Later flushes do nothing. */
     public void close() throws IOException {
         forcing.lock();
         try {
-            FileChannel file = channel;
-            if (file != null) {
-                channel = null;
-                file.close();
-            }
+            dirty = false;
+            closeFiles();
         } finally {
             forcing.unlock();
+        }
+    }
+
+    private void closeFiles() throws IOException {
+        FileChannel file = channel;
+        if (file != null) {
+            channel = null;
+            file.close();
         }
         segment.transactions().close();
     }

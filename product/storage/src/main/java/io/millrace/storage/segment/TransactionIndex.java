@@ -212,6 +212,11 @@ public final class TransactionIndex {
                 .flip();
     }
 
+    /** Whether entries were added since the last {@link #force}. */
+    boolean isDirty() {
+        return dirty;
+    }
+
     /** Flushes the entries that were added before the call. */
     public void force() throws IOException {
         FileChannel open = channel;

@@ -22,6 +22,7 @@ import io.millrace.storage.directory.OpenLogDirs;
 import io.millrace.storage.directory.OpenLogs;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.OpenFiles;
+import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.move.LogDirMove;
 import io.millrace.storage.move.LogDirMoves;
@@ -62,7 +63,7 @@ public final class DiskLogStore implements LogStore {
     private final RetentionSweep retention;
     private final BackgroundRate background = new BackgroundRate();
     private final LogCleaner cleaner;
-    private final ProducerEviction producerEviction;
+    private final LogSweep sweep;
     private final CheckRunner checker;
     private volatile Consumer<Path> onOffline = path -> {};
 
@@ -77,7 +78,7 @@ public final class DiskLogStore implements LogStore {
         this.requests = new LogDirRequests(config, directories, placement, logs, moves);
         this.retention = new RetentionSweep(directories, logs, config);
         this.cleaner = new LogCleaner(config.cleaner(), logs::all, workers, background);
-        this.producerEviction = new ProducerEviction(config.producers());
+        this.sweep = new LogSweep(logs, config, retention);
         this.checker = new CheckRunner(directories, logs, config, workers.blocking());
         directories.all().forEach(directory -> directory.volume().reportDamageTo(checker));
     }
@@ -239,11 +240,12 @@ public final class DiskLogStore implements LogStore {
         directories.all().forEach(directory -> directory.volume().expireProducersAfter(idleMs));
     }
 
-    /** Checks the free space, deletes files that are due, continues moves and checks, and evicts uploaded segments and producers above their budget. */
+    /** Checks the free space, deletes files that are due, and continues journals, moves, checks and the {@link LogSweep}. */
     public void tick() {
         for (LogDirectory directory : directories.all()) {
             directory.volume().checkSpace();
             directory.workers().maintenance().deleteDue();
+            directory.workers().flusher().tick();
         }
         directories.all().stream()
                 .map(directory -> directory.volume().totals())
@@ -252,15 +254,43 @@ public final class DiskLogStore implements LogStore {
         requests.continueMoves();
         moves.wakeAll();
         checker.tick();
-        List<SegmentedLog> open = logs.all();
-        producerEviction.run(open, config.clock().millis());
-        retention.evictUploaded(open);
+        sweep.tick();
     }
 
     /** Passes all changed logs to the next checkpoint of their directories, and closes files above the limit. */
     public void checkpoint() {
-        directories.all().forEach(directory -> directory.workers().openWriters().closeAllExcess());
-        logs.all().forEach(log -> log.checkpointIfChanged(config.checkpointBytes()));
+        for (LogDirectory directory : directories.all()) {
+            directory.workers().openWriters().closeAllExcess();
+            List<SegmentedLog> changed = directory.isOnline() ? takeChanged(directory.volume()) : List.of();
+            if (!changed.isEmpty()) {
+                var _ = CompletableFuture.allOf(changed.stream()
+                                .map(log -> log.checkpoint(config.checkpointBytes()))
+                                .toArray(CompletableFuture<?>[]::new))
+                        .thenRun(directory.workers().maintenance()::startRound);
+                retention.evictUploadedOfChanged(changed);
+            }
+        }
+    }
+
+    private List<SegmentedLog> takeChanged(Volume volume) {
+        List<SegmentedLog> changed = new ArrayList<>();
+        List<LogState> notInUse = new ArrayList<>();
+        for (int left = volume.changedLogs().size(); left > 0; left--) {
+            LogState state = volume.changedLogs().poll();
+            if (state == null || state.refusal() != null) {
+                continue;
+            }
+            state.takeChanges();
+            RelocatableLog open = logs.get(state.partition());
+            SegmentedLog log = open == null ? null : open.current();
+            if (log == null || !log.state().equals(state)) {
+                notInUse.add(state); // it is being opened, or is the copy of a move
+            } else if (!state.segments().isEmpty()) {
+                changed.add(log);
+            }
+        }
+        notInUse.forEach(LogState::changed);
+        return changed;
     }
 
     @Override

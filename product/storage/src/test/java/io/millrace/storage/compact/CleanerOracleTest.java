@@ -135,8 +135,9 @@ class CleanerOracleTest {
                 1, // each checkpoint writes a producer snapshot
                 defaults.producerIdExpirationMs(),
                 defaults.producers(),
+                defaults.segments(),
                 defaults.openFiles(),
-                defaults.journalFromLogs(),
+                defaults.journal(),
                 defaults.reserveBytes(),
                 false,
                 defaults.cleaner());

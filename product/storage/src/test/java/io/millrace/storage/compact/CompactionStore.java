@@ -101,8 +101,9 @@ public final class CompactionStore {
                 1,
                 defaults.producerIdExpirationMs(),
                 defaults.producers(),
+                defaults.segments(),
                 defaults.openFiles(),
-                defaults.journalFromLogs(),
+                defaults.journal(),
                 0,
                 true,
                 cleaner);

@@ -14,10 +14,6 @@ import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.Disk;
-import io.millrace.storage.disk.FileDisk;
-import io.millrace.storage.journal.JournalEntry;
-import io.millrace.storage.journal.JournalFile;
-import io.millrace.storage.journal.JournalReader;
 import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
@@ -25,23 +21,15 @@ import io.millrace.storage.sim.SimFault;
 import io.millrace.storage.sim.SimOp;
 import io.millrace.storage.store.DiskLogStore;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -50,43 +38,6 @@ class JournalTest {
     private static final Path DATA = Path.of("/data");
 
     private final Random random = new Random(7);
-
-    @TempDir
-    private Path directory;
-
-    @Test
-    void readsTheEntriesBeforeATornFrame() throws IOException {
-        Path file = directory.resolve("1.journal");
-        long end;
-        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
-            add(journal, 0);
-            journal.force();
-            add(journal, 1);
-            add(journal, 2);
-            journal.force();
-            end = journal.size();
-        }
-        assertThat(positions(file)).containsExactly(0, 1, 2);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            channel.truncate(end - 1);
-        }
-        assertThat(positions(file)).containsExactly(0);
-    }
-
-    @Test
-    void ignoresADamagedFrame() throws IOException {
-        Path file = directory.resolve("1.journal");
-        long end;
-        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
-            add(journal, 0);
-            journal.force();
-            end = journal.size();
-        }
-        byte[] bytes = Files.readAllBytes(file);
-        bytes[(int) end - 1] ^= 1;
-        Files.write(file, bytes);
-        assertThat(positions(file)).isEmpty();
-    }
 
     @Test
     void restoresAppendsToManyLogsAfterAPowerFailure() throws IOException {
@@ -185,38 +136,6 @@ class JournalTest {
                 DiskLogStore.open(LogStoreConfig.of(DATA), disk.afterPowerFailure(), fresh, PreviousLogDirs.NONE);
         assertThat(logs(recovered, fresh))
                 .allSatisfy(log -> assertThat(TestStore.values(log, 0)).containsExactly(values));
-    }
-
-    /** A round writes 1.2 MB. The files are reused in the longer cases, after 8 MB or under heavy load after 24 MB. */
-    @ParameterizedTest
-    @CsvSource({"9, 100, 8", "24, 100, 8", "32, 0, 24"})
-    void restoresAppendsFromBothFiles(int rounds, long roundMs, long largestFileMb) throws IOException {
-        SimDisk disk = new SimDisk(() -> 1_000, random);
-        ManualWorkers workers = new ManualWorkers();
-        var nowMs = new AtomicLong(1_000);
-        LogStoreConfig config = LogStoreConfig.of(DATA).withClock(() -> Instant.ofEpochMilli(nowMs.get()));
-        List<PartitionLog> logs = logs(DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE), workers);
-        String large = "v".repeat(30_000);
-        for (int round = 0; round < rounds; round++) {
-            nowMs.addAndGet(roundMs);
-            for (PartitionLog log : logs) {
-                log.append(LogAppend.of(Batches.batch(1_000, large), 0, Origin.CLIENT, outcome -> {}));
-            }
-            workers.drain(random);
-        }
-
-        List<Long> sizesMb = new ArrayList<>();
-        for (String file : disk.list(DATA.resolve("journal"))) {
-            sizesMb.add(disk.size(DATA.resolve("journal").resolve(file)) >> 20);
-        }
-        assertThat(sizesMb).hasSize(2);
-        assertThat(Collections.max(sizesMb)).isEqualTo(largestFileMb);
-        assertThat(logs).allSatisfy(log -> assertThat(log.durableEnd()).isEqualTo(log.end()));
-        SimDisk after = disk.afterPowerFailure();
-        ManualWorkers fresh = new ManualWorkers();
-        List<PartitionLog> recovered =
-                logs(DiskLogStore.open(LogStoreConfig.of(DATA), after, fresh, PreviousLogDirs.NONE), fresh);
-        assertThat(recovered).allSatisfy(log -> assertThat(log.end().offset()).isEqualTo(rounds));
     }
 
     @Test
@@ -373,8 +292,9 @@ class JournalTest {
                 defaults.checkpointBytes(),
                 defaults.producerIdExpirationMs(),
                 defaults.producers(),
+                defaults.segments(),
                 defaults.openFiles(),
-                defaults.journalFromLogs(),
+                defaults.journal(),
                 bytes,
                 true,
                 defaults.cleaner());
@@ -484,21 +404,5 @@ class JournalTest {
             log.append(LogAppend.of(Batches.batch(1_000, "value"), 0, Origin.CLIENT, outcome -> {}));
         }
         workers.drain(random);
-    }
-
-    private static void add(JournalFile journal, int position) throws IOException {
-        JournalEntry entry = new JournalEntry(
-                new TopicIdPartition(new Uuid(1, 2), 3, "topic"), 5, position, 9, ByteBuffer.allocate(0));
-        journal.add(entry, 10, (into, from) -> into.put(new byte[10]));
-    }
-
-    private static List<Integer> positions(Path file) throws IOException {
-        List<Integer> positions = new ArrayList<>();
-        JournalReader.read(new FileDisk(), file, entry -> {
-            assertThat(entry.bytes().remaining()).isEqualTo(10);
-            assertThat(entry.endOffset()).isEqualTo(9);
-            positions.add(entry.position());
-        });
-        return positions;
     }
 }

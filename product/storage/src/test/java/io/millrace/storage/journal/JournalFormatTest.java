@@ -2,6 +2,7 @@ package io.millrace.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.storage.disk.DirectIo;
 import io.millrace.storage.disk.FileDisk;
 import io.millrace.system.Crc32c;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
@@ -27,10 +29,11 @@ class JournalFormatTest {
     @Test
     void framesOfAnEarlierGenerationAreIgnored() throws IOException {
         Path file = directory.resolve("1.journal");
-        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+        try (JournalFile journal = empty(file, 1)) {
             add(journal, 0, 10);
             add(journal, 1, 10);
-            journal.restart(2);
+        }
+        try (JournalFile journal = empty(file, 2)) {
             assertThat(positions(file)).isEmpty();
             add(journal, 10, 10); // a frame of generation 1 follows
             assertThat(positions(file)).containsExactly(10);
@@ -41,7 +44,7 @@ class JournalFormatTest {
     void theLargestFrameFitsIntoTheBuffer() throws IOException {
         Path file = directory.resolve("1.journal");
         List<ByteBuffer> added = new ArrayList<>();
-        try (JournalFile journal = JournalFile.create(new FileDisk(), file, 1, JournalFile.buffer())) {
+        try (JournalFile journal = empty(file, 1)) {
             int max = JournalFile.ENTRY_BYTES_MAX;
             for (int bytes : new int[] {max, max - 200, max, max}) {
                 added.add(addUnflushed(journal, 0, bytes));
@@ -67,6 +70,56 @@ class JournalFormatTest {
         assertThat(positions(file)).containsExactly(7);
     }
 
+    @Test
+    void readsTheEntriesBeforeATornFrame() throws IOException {
+        Path file = directory.resolve("1.journal");
+        try (JournalFile journal = empty(file, 1)) {
+            add(journal, 0, 10);
+            addUnflushed(journal, 1, 10);
+            add(journal, 2, 10);
+        }
+        assertThat(positions(file)).containsExactly(0, 1, 2);
+
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 2 * DirectIo.BLOCK_BYTES + 100));
+
+        assertThat(positions(file)).containsExactly(0);
+    }
+
+    @Test
+    void ignoresADamagedFrame() throws IOException {
+        Path file = directory.resolve("1.journal");
+        try (JournalFile journal = empty(file, 1)) {
+            add(journal, 0, 10);
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[DirectIo.BLOCK_BYTES + 60] ^= 1;
+        Files.write(file, bytes);
+
+        assertThat(positions(file)).isEmpty();
+    }
+
+    @Test
+    void writesVersion3InWholeBlocks() throws IOException {
+        Path file = directory.resolve("1.journal");
+        try (JournalFile journal = empty(file, 7)) {
+            journal.discard(new TopicIdPartition(new Uuid(1, 2), 3, "t"));
+            journal.force();
+        }
+
+        byte[] bytes = Files.readAllBytes(file);
+        assertThat(bytes).hasSize(2 * DirectIo.BLOCK_BYTES);
+        assertThat(HexFormat.of().formatHex(bytes, 0, 14)).isEqualTo("4d4c4a4e" + "0003" + "0000000000000007");
+        assertThat(HexFormat.of().formatHex(bytes, DirectIo.BLOCK_BYTES + 8, DirectIo.BLOCK_BYTES + 56))
+                .isEqualTo("0000000000000001" + "0000000000000002" + "00000003" + "ff".repeat(20) + "0001" + "00000000"
+                        + "74" + "00");
+    }
+
+    private static JournalFile empty(Path file, long generation) throws IOException {
+        ByteBuffer buffer = JournalFile.buffer();
+        var _ = JournalFile.empty(new FileDisk(), file, generation, 0, buffer);
+        return JournalFile.open(new FileDisk(), file, generation, buffer);
+    }
+
     private ByteBuffer add(JournalFile journal, int position, int bytes) throws IOException {
         ByteBuffer added = addUnflushed(journal, position, bytes);
         journal.force();
@@ -84,18 +137,18 @@ class JournalFormatTest {
 
     private static List<ByteBuffer> contents(Path file) throws IOException {
         List<ByteBuffer> contents = new ArrayList<>();
-        JournalReader.read(
-                new FileDisk(),
-                file,
-                entry -> contents.add(ByteBuffer.allocate(entry.bytes().remaining())
-                        .put(entry.bytes())
-                        .flip()));
+        new JournalReader(new FileDisk())
+                .read(
+                        file,
+                        entry -> contents.add(ByteBuffer.allocate(entry.bytes().remaining())
+                                .put(entry.bytes())
+                                .flip()));
         return contents;
     }
 
     private static List<Integer> positions(Path file) throws IOException {
         List<Integer> positions = new ArrayList<>();
-        JournalReader.read(new FileDisk(), file, entry -> positions.add(entry.position()));
+        new JournalReader(new FileDisk()).read(file, entry -> positions.add(entry.position()));
         return positions;
     }
 }

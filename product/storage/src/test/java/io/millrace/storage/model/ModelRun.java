@@ -3,6 +3,7 @@ package io.millrace.storage.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.JournalConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
@@ -13,6 +14,7 @@ import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.compact.KeyOffsets;
+import io.millrace.storage.log.SegmentBudget;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.sim.ManualWorkers;
@@ -147,8 +149,9 @@ final class ModelRun {
                 1 + random.nextInt(4_000),
                 Long.MAX_VALUE / 2,
                 ProducerBudget.perLog(1_000),
+                SegmentBudget.unlimited(),
                 OpenFileLimits.keeping(1 + random.nextInt(6)),
-                1 + random.nextInt(3),
+                new JournalConfig(1 + random.nextInt(3), 12 << 10, (12 << 10) * (4 + random.nextInt(6))),
                 0,
                 preallocates,
                 new CleanerConfig(

@@ -48,10 +48,12 @@ import io.millrace.simulation.runtime.SimulatedProcess;
 import io.millrace.simulation.runtime.Timeline;
 import io.millrace.storage.CheckConfig;
 import io.millrace.storage.CleanerConfig;
+import io.millrace.storage.JournalConfig;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PreviousLogDirs;
+import io.millrace.storage.log.SegmentBudget;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.store.DiskLogStore;
 import java.io.IOException;
@@ -176,8 +178,9 @@ public final class BrokerComponents {
                 1_000,
                 TimeUnit.DAYS.toMillis(1),
                 ProducerBudget.perLog(1_000),
+                SegmentBudget.unlimited(),
                 OpenFileLimits.keeping(32),
-                2,
+                new JournalConfig(2, 32 << 10, 256 << 10),
                 0,
                 host.id() % 2 == 0,
                 new CleanerConfig(1, Double.MAX_VALUE, 1 << 16, 0.9, 0));

@@ -17,6 +17,7 @@ public enum FileKind {
     PARTITION_METADATA("partition\\.metadata", Life.WRITTEN_ONCE),
     LEADER_EPOCHS("leader-epoch-checkpoint", Life.CHANGING),
     CHECKPOINT("checkpoint", Life.CHANGING),
+    CHECKPOINT_CHANGES("checkpoint-changes", Life.CHANGING),
     CHECKPOINT_GENERATION("checkpoint-generation", Life.CHANGING),
     SEALED_SEGMENTS("sealed-segments", Life.CHANGING),
     START_MARK("\\d{20}\\.start", Life.EMPTY),

@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import java.util.stream.IntStream;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.ManualWorkers;
@@ -129,6 +130,37 @@ public final class SimStore {
         disk.capacity("a", Long.MAX_VALUE);
         workers = new ManualWorkers();
         store = DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE);
+    }
+
+    /** Stops cleanly and starts again with another journal and other limits of open files. */
+    public void restart(JournalConfig journal, OpenFileLimits openFiles) throws IOException {
+        restart(before -> new LogStoreConfig(
+                before.directories(),
+                before.clock(),
+                before.configs(),
+                before.retentionCheckIntervalMs(),
+                before.checkpointIntervalMs(),
+                LogStoreConfig.of(Path.of("/")).checkpointBytes(),
+                before.producerIdExpirationMs(),
+                before.producers(),
+                before.segments(),
+                openFiles,
+                journal,
+                before.reserveBytes(),
+                before.preallocates(),
+                before.cleaner()));
+    }
+
+    /** Opens the logs with the numbers from 0 on. */
+    public List<PartitionLog> logs(int count, LogConfig logConfig) {
+        return IntStream.range(0, count).mapToObj(i -> log(i, logConfig)).toList();
+    }
+
+    /** Appends a record to each of the logs, as one request does. */
+    public void appendTo(List<PartitionLog> logs, String value) {
+        logs.forEach(log -> log.append(LogAppend.of(Batches.batch(1_000, value), 0, LogAppend.Origin.CLIENT, _ -> {})));
+        workers.drain("log-appender " + config.directories().getFirst());
+        runWorkers();
     }
 
     /** Stops cleanly and starts again with another configuration. */

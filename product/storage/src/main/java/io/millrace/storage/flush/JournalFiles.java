@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * Positions count the bytes that were ever written to the journal. Used by the flusher thread.
  */
 final class JournalFiles {
+    /** With few logs, so many files become free at once, and are needed again soon. */
+    private static final int SPARES_MIN = 4;
+
     private final Volume volume;
     private final int fileBytes;
     private final SpareFiles spares;
@@ -115,7 +118,7 @@ final class JournalFiles {
                 used.addFirst(oldest);
                 return;
             }
-            spares.release(oldest.file(), 2 + used.size() / 4);
+            spares.release(oldest.file(), SPARES_MIN + used.size() / 4);
         }
     }
 

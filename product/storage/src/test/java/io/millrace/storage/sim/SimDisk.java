@@ -35,6 +35,7 @@ public final class SimDisk implements Disk {
     private boolean shortWrites;
     private boolean outdated;
     private boolean congested;
+    private Consumer<Path> onFlush = _ -> {};
     private LongConsumer onForceRange = _ -> {};
 
     private Consumer<Path> renamed = _ -> {};
@@ -103,6 +104,11 @@ public final class SimDisk implements Disk {
     /** Calls a listener with the paths of each change before it is made, until the next crash. */
     public void onChange(Consumer<Path> listener) {
         faults.onChange(listener);
+    }
+
+    /** Calls a listener with each file or directory that is flushed, until the next crash. */
+    public void onFlush(Consumer<Path> listener) {
+        onFlush = listener;
     }
 
     /** Number of changes so far. */
@@ -235,6 +241,7 @@ public final class SimDisk implements Disk {
     }
 
     void force(Path path, SimFile file) throws IOException {
+        onFlush.accept(path);
         boolean done;
         try {
             done = change(SimOp.FORCE, path);
@@ -387,6 +394,7 @@ public final class SimDisk implements Disk {
 
     @Override
     public void syncDirectory(Path path) throws IOException {
+        onFlush.accept(path);
         if (change(SimOp.SYNC_DIRECTORY, path)) {
             directory(path).sync();
         }

@@ -1,5 +1,7 @@
 package io.millrace.compat.limits;
 
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -56,7 +58,7 @@ class FullBudgetsIT {
     private static final int ATTEMPTS_MAX = 500;
     private static final String LONG_NAME = "x".repeat(30_000);
     private static final List<String> FILLED =
-            List.of("metadata", "groups", "producers", "transactions", "fetch_sessions", "share_sessions");
+            List.of("metadata", "groups", "segments", "producers", "transactions", "fetch_sessions", "share_sessions");
 
     private final int metricsPort = FreePort.next();
 
@@ -69,6 +71,7 @@ class FullBudgetsIT {
                     var raw = new RawConnection(broker.port())) {
                 transact(clients, topic);
                 fillProducers(raw, topic);
+                fillSegments(raw, clients.createTopic("seconds", PARTITIONS, Map.of("durability", "memory", "segment.ms", "1000")));
                 fillSessions(raw);
                 assertThatThrownBy(() -> repeat(i -> commit(admin, "group-" + i, topic)))
                         .isInstanceOf(InvalidCommitOffsetSizeException.class);
@@ -125,20 +128,31 @@ class FullBudgetsIT {
 
     private static void fillProducers(RawConnection raw, String topic) throws IOException {
         for (long id = 1_000_000; id < 1_001_200; id++) {
-            var data = new TopicProduceData().setName(topic);
-            for (int partition = 0; partition < PARTITIONS; partition++) {
-                data.partitionData()
-                        .add(new PartitionProduceData()
-                                .setIndex(partition)
-                                .setRecords(MemoryRecords.withIdempotentRecords(
-                                        Compression.NONE, id, (short) 0, 0, new SimpleRecord(new byte[1]))));
-            }
-            var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
-            request.topicData().add(data);
-            var response = (ProduceResponseData) raw.send(ApiKeys.PRODUCE, (short) 9, request);
-            assertThat(response.responses().iterator().next().partitionResponses())
-                    .allMatch(partition -> partition.errorCode() == 0);
+            long producer = id;
+            produce(raw, topic, () -> MemoryRecords.withIdempotentRecords(
+                                        Compression.NONE, producer, (short) 0, 0, new SimpleRecord(new byte[1])));
         }
+    }
+
+    /** Each record asks for a new segment. */
+    private static void fillSegments(RawConnection raw, String topic) throws IOException {
+        long startMs = System.currentTimeMillis() - TimeUnit.HOURS.toMillis(1);
+        for (int second = 0; second < 300; second++) {
+            var record = new SimpleRecord(startMs + second * 1_001L, new byte[1]);
+            produce(raw, topic, () -> MemoryRecords.withRecords(Compression.NONE, record));
+        }
+    }
+
+    private static void produce(RawConnection raw, String topic, Supplier<MemoryRecords> batch) throws IOException {
+        var data = new TopicProduceData().setName(topic);
+        for (int partition = 0; partition < PARTITIONS; partition++) {
+            data.partitionData().add(new PartitionProduceData().setIndex(partition).setRecords(batch.get()));
+        }
+        var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
+        request.topicData().add(data);
+        var response = (ProduceResponseData) raw.send(ApiKeys.PRODUCE, (short) 9, request);
+        assertThat(response.responses().iterator().next().partitionResponses())
+                .allMatch(partition -> partition.errorCode() == 0);
     }
 
     private static void fillSessions(RawConnection raw) throws IOException {

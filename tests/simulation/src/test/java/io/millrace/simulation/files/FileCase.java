@@ -18,9 +18,9 @@ public record FileCase(FileKind kind, FileFault fault, boolean isKilled) {
                 .toList();
     }
 
-    /** A clean stop leaves neither a journal nor temporary files. */
+    /** A clean stop leaves no journal, no changes of the checkpoint and no temporary files. */
     private boolean isPossible() {
-        return isKilled || !(kind == FileKind.JOURNAL || kind.isTemporary());
+        return isKilled || !(kind == FileKind.JOURNAL || kind == FileKind.CHECKPOINT_CHANGES || kind.isTemporary());
     }
 
     @Override

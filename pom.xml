@@ -63,6 +63,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <kafka.version>4.4.0</kafka.version>
     <!-- the versions that kafka-clients uses -->
+    <lz4.version>1.11.2</lz4.version>
     <snappy.version>1.1.10.7</snappy.version>
     <zstd.version>1.5.7-17</zstd.version>
     <ratis.version>3.3.0</ratis.version>
@@ -250,6 +251,11 @@
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka-clients</artifactId>
         <version>${kafka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
       </dependency>
       <dependency>
         <groupId>org.xerial.snappy</groupId>

@@ -1,7 +1,10 @@
 package io.millrace.benchmarks;
 
 import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.QuickValidation;
 import io.millrace.replication.validation.RecordBatchValidation;
+import io.millrace.replication.validation.RecordConversion;
+import io.millrace.replication.validation.RecordConversion.Converted;
 import io.millrace.replication.validation.RejectedBatch;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
@@ -18,7 +21,7 @@ import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.Warmup;
 
-/** Measures the checks of a produced batch: checksum, header, and the records of an uncompressed one. */
+/** Measures the checks of a produced batch: checksum, header, decompression and records. */
 @State(Scope.Thread)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.MICROSECONDS)
@@ -31,7 +34,7 @@ public class BatchValidation {
     @Param({"10", "160", "9500"})
     private int records;
 
-    @Param({"none", "lz4"})
+    @Param({"none", "gzip", "snappy", "lz4", "zstd"})
     private String codec = "none";
 
     private long nowMs;
@@ -48,6 +51,14 @@ public class BatchValidation {
 
     @Benchmark
     public @Nullable RejectedBatch check() {
-        return RecordBatchValidation.check(batch.duplicate(), TopicSettings.DEFAULTS, PRODUCE_VERSION, nowMs, null);
+        ByteBuffer received = batch.duplicate();
+        TopicSettings settings = TopicSettings.DEFAULTS;
+        RejectedBatch rejected = RecordBatchValidation.check(received, settings, PRODUCE_VERSION, nowMs, null);
+        if (rejected != null || new QuickValidation().accepts(received, settings, nowMs, null)) {
+            return rejected;
+        }
+        return new RecordConversion(settings, nowMs).convert(received) instanceof Converted.Rejected invalid
+                ? invalid.reason()
+                : null;
     }
 }

@@ -6,13 +6,15 @@ import java.nio.ByteBuffer;
  * Iterates over the blocks of Snappy data without decompressing them. Java clients send a stream, and librdkafka a single block.
  *
  * <pre>
- * stream  magic: 8 bytes  versions: 8 bytes, then any number of  size: int32  block; another stream may follow
+ * stream  magic: 8 bytes  version: int32  compatible version: int32, then any number of  size: int32  block; another stream may follow a block
  * block   decompressed size: unsigned varint  data
  * </pre>
  */
 public final class SnappyBlocks {
     private static final long MAGIC = 0x82_53_4e_41_50_50_59_00L;
     private static final int HEADER_SIZE = 16;
+    /** The library of Java's consumers refuses a lower version in any stream but the first. */
+    private static final int VERSION_MIN = 1;
     /** At best, Snappy encodes 64 bytes in 3. */
     private static final long RATIO_MAX = 22;
 
@@ -28,6 +30,7 @@ public final class SnappyBlocks {
         this.data = data;
         this.position = start;
         this.isSingleBlockAhead = !isHeader();
+        this.size = isSingleBlockAhead ? 0 : HEADER_SIZE;
     }
 
     /** Moves to the next block. The present one must have {@link #decompressedSize valid sizes}. */
@@ -39,7 +42,10 @@ public final class SnappyBlocks {
         }
         position += size;
         size = 0;
-        while (isHeader()) {
+        if (isHeader()) {
+            if (data.getInt(position + Long.BYTES) < VERSION_MIN) {
+                return true; // as a block without bytes, which is invalid
+            }
             position += HEADER_SIZE;
         }
         if (data.limit() - position < Integer.BYTES) {

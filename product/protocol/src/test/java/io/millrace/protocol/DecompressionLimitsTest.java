@@ -33,6 +33,7 @@ class DecompressionLimitsTest {
                 "ffffffff070061",
                 HEADER + "1f000000" + BLOCK,
                 HEADER + "fffffffc",
+                HEADER + HEADER + HEADER + "00000003" + BLOCK,
                 HEADER + "00000003" + BLOCK + "00000005ffffffff07"
             })
     void rejectsFalseSizes(String hex) {

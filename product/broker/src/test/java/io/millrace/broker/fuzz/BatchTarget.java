@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.RecordMemory.Lease;
 import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.QuickValidation;
 import io.millrace.replication.validation.RecordBatchValidation;
 import io.millrace.replication.validation.RecordConversion;
 import java.io.ByteArrayOutputStream;
@@ -26,7 +27,7 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /**
  * Validates the input as the records of a produce request. Validation must not throw, and Kafka's consumer must be able to
- * read every batch whose records were checked.
+ * read every accepted batch.
  *
  * <p>The first byte selects the compression type of the topic, and the second one how the rest becomes a batch. Length and
  * checksum are corrected for most inputs, since hardly any would get past them otherwise.
@@ -81,8 +82,7 @@ public final class BatchTarget {
         if (RecordBatchValidation.check(batch, settings, ApiKeys.PRODUCE.latestVersion(), NOW_MS, null) != null) {
             return;
         }
-        if (!RecordBatchValidation.needsDecompression(batch, settings, NOW_MS)
-                || RecordConversion.acceptQuickly(batch, settings, NOW_MS)) {
+        if (new QuickValidation().accepts(batch, settings, NOW_MS, null)) {
             assertReadable(batch, hasCreateTimes);
         } else if (new RecordConversion(settings, NOW_MS).convert(batch)
                 instanceof RecordConversion.Converted.Batch converted) {

@@ -1,16 +1,19 @@
 package io.millrace.protocol.records;
 
+import com.google.common.base.Throwables;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.SnappyBlocks;
 import java.io.IOException;
 import java.io.InputStream;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
+import java.util.Objects;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.xerial.snappy.Snappy;
+import org.xerial.snappy.SnappyError;
 
 /** Opens the decompressed records of a batch. */
 final class Decompression {
@@ -35,7 +38,9 @@ final class Decompression {
 
     /** Decompressors throw many types of exceptions for corrupt data. */
     static CorruptRecordException failed(Exception cause) {
-        return new CorruptRecordException("The records cannot be decompressed: " + cause.getMessage(), cause);
+        Throwable root = Throwables.getRootCause(cause);
+        String reason = Objects.requireNonNullElse(root.getMessage(), "the data ends too early");
+        return new CorruptRecordException("The records cannot be decompressed: " + reason, cause);
     }
 
     private static BufferSupplier buffers() {
@@ -76,7 +81,11 @@ final class Decompression {
 
         private boolean hasMore() throws IOException {
             while (!block.hasRemaining() && blocks.next()) {
-                decompressBlock();
+                try {
+                    decompressBlock();
+                } catch (LinkageError | SnappyError noNativeLibrary) {
+                    throw new IOException(noNativeLibrary);
+                }
             }
             return block.hasRemaining();
         }

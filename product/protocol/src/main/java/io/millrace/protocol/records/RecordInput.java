@@ -93,7 +93,8 @@ final class RecordInput implements Closeable {
         next = 0;
         end = 0;
         try {
-            end = in.readNBytes(buffer, 0, buffer.length);
+            // Like Kafka's consumer, take a read of no bytes for the end. An empty LZ4 block causes one.
+            end = decompresses ? Math.max(0, in.read(buffer)) : in.readNBytes(buffer, 0, buffer.length);
         } catch (IOException | RuntimeException failure) {
             if (decompresses) {
                 throw Decompression.failed(failure);

@@ -9,6 +9,7 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
@@ -26,6 +27,9 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
  * IOException} is a failure to read or write. Used by one thread.
  */
 public final class RecordStream implements Closeable {
+    /** Size limit for a check of one decompressed batch. It bounds the time that a few bytes can cost. */
+    public static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
+
     private static final int USUAL_COMPRESSION_RATIO = 4;
 
     private final RecordInput in;
@@ -96,6 +100,20 @@ public final class RecordStream implements Closeable {
         keySize = in.varint();
         unread = Field.KEY;
         return true;
+    }
+
+    /**
+     * Checks all remaining records.
+     *
+     * @throws RecordTooLargeException if they exceed {@link #DECOMPRESSED_BYTES_MAX}
+     */
+    public void skipAll() throws IOException {
+        while (next()) {
+            if (recordEnd > DECOMPRESSED_BYTES_MAX) {
+                throw new RecordTooLargeException("The records claim more than " + DECOMPRESSED_BYTES_MAX
+                        + " bytes when decompressed, and were not checked to their end");
+            }
+        }
     }
 
     public long offset() {

@@ -2,11 +2,13 @@
  * Reads and writes the records of a batch in bounded memory.
  *
  * <pre>
- * RecordStream   reads the records of any batch without loading them
- * BatchEncoder   writes a batch without holding it
- * RecordMemory   the budget for whole batches, whole records and decompressors
- * BatchMemory    what a batch needs of that budget
- * LoadedBatch    a batch on the heap, with its part of the budget
+ * RecordStream        reads the records of any batch without loading them
+ * BatchDecompressor   decompresses a small batch at once, into a buffer that it reuses
+ * BatchEncoder        writes a batch without holding it
+ * RecordMemory        the budget for whole batches, whole records and decompressors
+ * BatchMemory         what a batch needs of that budget
+ * LoadedBatch         a batch on the heap, with its part of the budget
+ * UnreadableRange     stored batches that match their checksums, but cannot be read
  * </pre>
  */
 @NullMarked

@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * large, and whose checksum and header match its contents. The checks run in Kafka's order, so that a batch with
  * several faults gets the same error.
  *
- * <p>Decompresses nothing; {@link #needsDecompression} tells whether {@link RecordConversion} has to.
+ * <p>Decompresses nothing; {@link QuickValidation} or {@link RecordConversion} checks the records of a compressed batch next.
  */
 public final class RecordBatchValidation {
     private static final short ZSTD_PRODUCE_VERSION_MIN = 7;
@@ -60,8 +59,8 @@ public final class RecordBatchValidation {
         if (rejected == null
                 && RecordBatchFormat.compressionId(records, at) == CompressionType.SNAPPY.id
                 && !DecompressionLimits.hasValidSnappySizes(records, at + RecordBatchFormat.RECORDS)) {
-            rejected = RejectedBatch.of(
-                    Errors.CORRUPT_MESSAGE, "The record batch has a Snappy block whose size is invalid or too large.");
+            rejected = RejectedBatch.undecompressable(
+                    "The records cannot be decompressed: a Snappy block is invalid or too large");
         }
         return rejected;
     }
@@ -198,29 +197,40 @@ public final class RecordBatchValidation {
     private static @Nullable RejectedBatch checkRecords(
             ByteBuffer records, int at, TopicSettings settings, long nowMs, @Nullable SchemaCheck schemas) {
         int end = at + RecordBatchFormat.sizeInBytes(records, at);
-        int count = RecordBatchFormat.recordCount(records, at);
-        long baseTimestamp = RecordBatchFormat.baseTimestamp(records, at);
-        boolean logAppendTime = RecordBatchFormat.isLogAppendTime(records, at);
-        long appendTime = RecordBatchFormat.maxTimestamp(records, at);
         RecordCursor cursor = new RecordCursor(records, at + RecordBatchFormat.RECORDS, end, schemas);
-        RecordValidation validation = new RecordValidation(settings, nowMs, logAppendTime);
+        RecordValidation validation;
         try {
-            cursor.read(
-                    count,
-                    (index, timestampDelta, hasKey) -> validation.check(
-                            index, logAppendTime ? appendTime : baseTimestamp + timestampDelta, hasKey));
+            validation = readRecords(records, cursor, settings, nowMs);
         } catch (InvalidRecordException malformed) {
             return RejectedBatch.of(Errors.INVALID_RECORD, String.valueOf(malformed.getMessage()));
-        }
-        if (!cursor.atEnd()) {
-            return RejectedBatch.of(
-                    Errors.INVALID_RECORD, "The record batch has more bytes than its " + count + " records.");
         }
         RejectedBatch rejected = validation.result();
         if (rejected == null) {
             correctTimestamps(records, at, validation.maxTimestamp());
         }
         return rejected;
+    }
+
+    /**
+     * Passes all records of the batch at the buffer's position to a new validation.
+     *
+     * @throws InvalidRecordException if a record is malformed, or if bytes follow the last one
+     */
+    static RecordValidation readRecords(ByteBuffer batch, RecordCursor cursor, TopicSettings settings, long nowMs) {
+        int at = batch.position();
+        int count = RecordBatchFormat.recordCount(batch, at);
+        long baseTimestamp = RecordBatchFormat.baseTimestamp(batch, at);
+        boolean logAppendTime = RecordBatchFormat.isLogAppendTime(batch, at);
+        long appendTime = RecordBatchFormat.maxTimestamp(batch, at);
+        RecordValidation validation = new RecordValidation(settings, nowMs, logAppendTime);
+        cursor.read(
+                count,
+                (index, timestampDelta, hasKey) ->
+                        validation.check(index, logAppendTime ? appendTime : baseTimestamp + timestampDelta, hasKey));
+        if (!cursor.atEnd()) {
+            throw new InvalidRecordException("The record batch has more bytes than its " + count + " records.");
+        }
+        return validation;
     }
 
     /** Sets the header's largest timestamp, on which searches by time rely, and the timestamp type CreateTime. */
@@ -233,31 +243,5 @@ public final class RecordBatchValidation {
             int size = RecordBatchFormat.sizeInBytes(records, at);
             records.putInt(at + RecordBatchFormat.CRC, crc(records, at, size));
         }
-    }
-
-    /**
-     * Whether a batch that passed {@link #check} has to pass {@link RecordConversion}: to check its compressed records, to find
-     * their largest timestamp, or to change the compression type.
-     */
-    public static boolean needsDecompression(ByteBuffer records, TopicSettings settings, long nowMs) {
-        int id = RecordBatchFormat.compressionId(records, records.position());
-        CompressionType target = settings.compression();
-        if (target != null && target.id != id) {
-            return true;
-        }
-        if (id == CompressionType.NONE.id) {
-            return false;
-        }
-        long newest = RecordBatchFormat.maxTimestamp(records, records.position());
-        // Sarama, for example, sends -1.
-        boolean isNewestUnset = newest <= 0 || newest < RecordBatchFormat.baseTimestamp(records, records.position());
-        boolean isAgeLimited = settings.log().timestampType() == TimestampType.CREATE_TIME
-                && settings.timestampBeforeMaxMs() != Long.MAX_VALUE;
-        return isNewestUnset
-                || settings.compacted()
-                || isAgeLimited
-                || settings.maxDecompressedBytes() < TopicSettings.ANY_DECOMPRESSED_BYTES
-                || RecordBatchFormat.isLogAppendTime(records, records.position())
-                || !RecordValidation.isInRange(settings, newest, nowMs);
     }
 }

@@ -13,7 +13,6 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.util.Objects;
 import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.compress.GzipCompression;
 import org.apache.kafka.common.compress.Lz4Compression;
@@ -28,17 +27,9 @@ import org.jspecify.annotations.Nullable;
  * compression type, or if the records' offsets are not consecutive. Loads no record. For one batch only.
  */
 public final class RecordConversion {
-    /** Size limit of one decompressed batch. It bounds the time that a few bytes can cost. */
-    static final int DECOMPRESSED_BYTES_MAX = 1 << 30;
-
     /** Empty headers compress to almost nothing, but take about 100 bytes of a consumer's heap each. */
     static final int HEADERS_MAX = 100_000;
 
-    private static final int QUICK_BATCH_BYTES_MAX = 128 << 10;
-    private static final int QUICK_DECOMPRESSED_BYTES_MAX = 1 << 20;
-    private static final int QUICK_RATIO_MAX = 64;
-    /** Above the largest block of LZ4. */
-    private static final int QUICK_HEAP_BYTES_MAX = 5 << 20;
     /** How much the length and the two deltas of a record can grow when it is written again. */
     private static final int RECORD_GROWTH_BYTES_MAX = 14;
 
@@ -52,7 +43,7 @@ public final class RecordConversion {
     private long decompressedBytes;
 
     public RecordConversion(TopicSettings settings, long nowMs) {
-        this(settings, nowMs, DECOMPRESSED_BYTES_MAX);
+        this(settings, nowMs, RecordStream.DECOMPRESSED_BYTES_MAX);
     }
 
     RecordConversion(TopicSettings settings, long nowMs, int decompressedBytesMax) {
@@ -70,38 +61,6 @@ public final class RecordConversion {
         record Batch(ByteBuffer batch, @Nullable Lease memory) implements Converted {}
 
         record Rejected(RejectedBatch reason) implements Converted {}
-    }
-
-    /**
-     * Accepts an ordinary batch, which is small and valid, and stays as it is except for its largest timestamp. Never waits, and takes time in
-     * proportion to the compressed size, so it may run on an event loop.
-     *
-     * @return false if the batch has to be passed to {@link #convert}
-     */
-    public static boolean acceptQuickly(ByteBuffer records, TopicSettings settings, long nowMs) {
-        if (target(records, settings) != source(records) || !isQuickToDecompress(records)) {
-            return false;
-        }
-        var conversion = new RecordConversion(settings, nowMs, quickDecompressedBytesMax(records));
-        try {
-            RecordValidation validation = conversion.check(records);
-            if (validation.result() != null || !conversion.consecutive) {
-                return false;
-            }
-            RecordBatchValidation.correctTimestamps(records, records.position(), validation.maxTimestamp());
-            return true;
-        } catch (IOException | KafkaException | TooLarge leftToConvert) {
-            return false;
-        }
-    }
-
-    static boolean isQuickToDecompress(ByteBuffer records) {
-        return records.remaining() <= QUICK_BATCH_BYTES_MAX
-                && BatchMemory.toStream(records).heapBytes() <= QUICK_HEAP_BYTES_MAX;
-    }
-
-    static int quickDecompressedBytesMax(ByteBuffer records) {
-        return Math.min(QUICK_DECOMPRESSED_BYTES_MAX, QUICK_RATIO_MAX * records.remaining());
     }
 
     /**
@@ -130,7 +89,7 @@ public final class RecordConversion {
         } catch (InvalidRecordException malformed) {
             return rejected(Errors.INVALID_RECORD, String.valueOf(malformed.getMessage()));
         } catch (IOException | RuntimeException broken) {
-            return rejected(Errors.CORRUPT_MESSAGE, "The records cannot be decompressed.");
+            return new Converted.Rejected(RejectedBatch.undecompressable(broken.getMessage()));
         }
     }
 
@@ -149,7 +108,7 @@ public final class RecordConversion {
     private RecordValidation check(ByteBuffer batch) throws IOException {
         boolean logAppendTime = RecordBatchFormat.isLogAppendTime(batch, batch.position());
         RecordValidation validation = new RecordValidation(settings, nowMs, logAppendTime);
-        int recordBytesMax = Math.min(settings.maxDecompressedBytes(), DECOMPRESSED_BYTES_MAX);
+        int recordBytesMax = Math.min(settings.maxDecompressedBytes(), RecordStream.DECOMPRESSED_BYTES_MAX);
         try (RecordStream records = RecordStream.of(batch)) {
             for (int index = 0; records.next(); index++) {
                 RecordStream.requireRange("size", records.sizeInBytes(), recordBytesMax);
@@ -217,6 +176,9 @@ public final class RecordConversion {
     }
 
     private Compression compression(CompressionType type) {
+        if (settings.compression() == null) {
+            return Compression.of(type).build(); // the topic has no level for the producer's codec
+        }
         return switch (type) {
             case NONE -> Compression.NONE;
             case SNAPPY -> Compression.snappy().build();

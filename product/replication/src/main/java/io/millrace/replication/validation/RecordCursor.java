@@ -5,7 +5,7 @@ import org.apache.kafka.common.InvalidRecordException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the records of an uncompressed batch (format v2) without allocating objects, and checks that every
+ * Iterates over the uncompressed records of a batch (format v2) without allocating objects, and checks that every
  * length fits.
  *
  * <pre>
@@ -30,6 +30,9 @@ final class RecordCursor {
     private long acceptedValuePrefix = -1;
     private int position;
     private int recordEnd;
+    private boolean hasConsecutiveOffsets = true;
+    private int largestRecordBytes;
+    private int mostHeaders;
 
     interface Visitor {
         void visit(int index, long timestampDelta, boolean hasKey);
@@ -49,6 +52,20 @@ final class RecordCursor {
 
     boolean atEnd() {
         return position == limit;
+    }
+
+    /** Whether the offset delta of each record that was read is its index. */
+    boolean hasConsecutiveOffsets() {
+        return hasConsecutiveOffsets;
+    }
+
+    /** Size of the largest record that was read, with its length field. */
+    int largestRecordBytes() {
+        return largestRecordBytes;
+    }
+
+    int mostHeaders() {
+        return mostHeaders;
     }
 
     /**
@@ -94,9 +111,12 @@ final class RecordCursor {
             } else {
                 break;
             }
-            if (hasOneByte(ahead)) { // the offset delta
+            int offsetDelta;
+            if (hasOneByte(ahead)) {
+                offsetDelta = ofOneByte(ahead);
                 ahead <<= 8;
             } else if (hasTwoBytes(ahead)) {
+                offsetDelta = ofTwoBytes(ahead);
                 ahead <<= 16;
                 at++;
             } else {
@@ -131,6 +151,8 @@ final class RecordCursor {
                 inspect(index, keyField, valueField, at);
             }
             visitor.visit(index, timestampDelta, keySize >= 0);
+            hasConsecutiveOffsets &= offsetDelta == index;
+            largestRecordBytes = Math.max(largestRecordBytes, end - start);
             start = end;
         }
         position = start;
@@ -185,10 +207,12 @@ final class RecordCursor {
     }
 
     private void readAny(int index, Visitor visitor) {
+        int start = position;
         readSize();
+        largestRecordBytes = Math.max(largestRecordBytes, recordEnd - start);
         skip(1);
         long timestampDelta = varlong();
-        varint();
+        hasConsecutiveOffsets &= varint() == index;
         visitor.visit(index, timestampDelta, readFields(index, position, recordEnd));
     }
 
@@ -225,6 +249,7 @@ final class RecordCursor {
         if (count < 0 || count > recordEnd - position) {
             throw new InvalidRecordException("A record has the invalid header count " + count);
         }
+        mostHeaders = Math.max(mostHeaders, count);
         for (int header = 0; header < count; header++) {
             int keySize = varint();
             if (keySize < 0) {

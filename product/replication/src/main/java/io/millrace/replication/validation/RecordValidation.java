@@ -51,7 +51,7 @@ final class RecordValidation {
     }
 
     /** Whether message.timestamp.before.max.ms and message.timestamp.after.max.ms allow this timestamp. */
-    static boolean isInRange(TopicSettings settings, long timestamp, long nowMs) {
+    private static boolean isInRange(TopicSettings settings, long timestamp, long nowMs) {
         if (!isRangeChecked(settings, timestamp)) {
             return true;
         }

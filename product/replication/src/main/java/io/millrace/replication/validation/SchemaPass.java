@@ -8,13 +8,10 @@ import io.millrace.replication.validation.SchemaCheck.Verdict;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.apache.kafka.common.InvalidRecordException;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.protocol.Errors;
-import org.jspecify.annotations.Nullable;
 
 /** One pass of a {@link SchemaCheck} over a batch of any compression. Loads one record at a time. Used by one thread at a time. */
 public final class SchemaPass {
@@ -39,24 +36,7 @@ public final class SchemaPass {
         this.decodesPayloads = decodesPayloads;
     }
 
-    /**
-     * Checks the schema ids of a small batch. Never waits, so it may run on an event loop.
-     *
-     * @return null if {@link #complete} has to continue
-     */
-    public @Nullable Verdict attemptQuickly() {
-        if (decodesPayloads || !RecordConversion.isQuickToDecompress(batch)) {
-            return null;
-        }
-        int bytesMax = RecordConversion.quickDecompressedBytesMax(batch);
-        try {
-            return read(bytesMax, records -> records.endPosition() <= bytesMax) == 0 ? check.finish() : null;
-        } catch (IOException | KafkaException leftToComplete) {
-            return null;
-        }
-    }
-
-    /** Checks the remaining records. Waits for memory, and must not run on an event loop. */
+    /** Checks all records. Waits for memory, and must not run on an event loop. */
     public Verdict complete() {
         try {
             readRemaining();
@@ -66,7 +46,7 @@ public final class SchemaPass {
         } catch (InvalidRecordException malformed) {
             return refused(Errors.INVALID_RECORD, String.valueOf(malformed.getMessage()));
         } catch (IOException | CorruptRecordException broken) {
-            return refused(Errors.CORRUPT_MESSAGE, "The records cannot be decompressed.");
+            return new Verdict.Refused(RejectedBatch.undecompressable(broken.getMessage()), 0);
         }
     }
 
@@ -79,33 +59,33 @@ public final class SchemaPass {
             try (Lease _ =
                     RecordMemory.SHARED.reserve(BatchMemory.toStream(batch).plusHeap(heapBytes))) {
                 long deadlineNanos = System.nanoTime() + nanosLeft;
-                long needed = read(recordBytesMax, records -> requireWithinLimits(records, deadlineNanos));
+                long needed = read(recordBytesMax, deadlineNanos);
                 recordBytesMax = needed + needed / 4;
                 nanosLeft = deadlineNanos - System.nanoTime();
             }
         }
     }
 
-    private static boolean requireWithinLimits(RecordStream records, long deadlineNanos) {
-        if (records.endPosition() > RecordConversion.DECOMPRESSED_BYTES_MAX) {
-            throw new RecordTooLargeException("The record batch has more than "
-                    + RecordConversion.DECOMPRESSED_BYTES_MAX + " bytes when decompressed.");
+    private static void requireWithinLimits(RecordStream records, long deadlineNanos) {
+        if (records.endPosition() > RecordStream.DECOMPRESSED_BYTES_MAX) {
+            throw new RecordTooLargeException("The record batch has more than " + RecordStream.DECOMPRESSED_BYTES_MAX
+                    + " bytes when decompressed.");
         }
         if (System.nanoTime() - deadlineNanos > 0) {
             throw new RecordTooLargeException("The schema validation of the record batch takes more than " + SECONDS_MAX
                     + " s. Send smaller batches.");
         }
-        return true;
     }
 
     /** Returns 0 at the end of the batch, or the size of the record before which it has stopped. */
-    private int read(long recordBytesMax, Predicate<RecordStream> mayContinue) throws IOException {
+    private int read(long recordBytesMax, long deadlineNanos) throws IOException {
         ByteBuffer loaded = ByteBuffer.allocate(BUFFER_BYTES_MIN);
         RecordCursor cursor = new RecordCursor(loaded, 0, 0, check);
         try (RecordStream records = RecordStream.of(batch)) {
             for (int index = 0; records.next(); index++) {
                 int size = records.sizeInBytes();
-                if (!mayContinue.test(records) || size > recordBytesMax) {
+                requireWithinLimits(records, deadlineNanos);
+                if (size > recordBytesMax) {
                     return size;
                 }
                 if (index < inspected) {

@@ -1,10 +1,11 @@
 /**
  * Checks of the batches that producers send. {@link io.millrace.replication.validation.RecordBatchValidation} checks
- * headers and uncompressed records on the event loop. {@link io.millrace.replication.validation.RecordConversion}
- * decompresses batches where the topic's configuration requires it, and compresses them again in another format.
+ * headers and uncompressed records on the event loop, and {@link io.millrace.replication.validation.QuickValidation} the records of
+ * small compressed batches. {@link io.millrace.replication.validation.RecordConversion} checks the other compressed batches on a thread that may
+ * block, and compresses batches again if their topic has another format.
  * {@link io.millrace.replication.validation.SchemaValidator} adds the checks against the schema registry.
  *
- * <p>A batch is also decompressed if its header lacks a plausible largest timestamp, which is then corrected.
+ * <p>Kafka's Java consumer can read every batch that these classes accept from a producer. Imports are copies, and keep their records as they are.
  */
 @NullMarked
 package io.millrace.replication.validation;

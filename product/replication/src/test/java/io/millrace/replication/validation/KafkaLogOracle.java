@@ -21,6 +21,7 @@ import org.apache.kafka.storage.internals.log.ProducerStateManagerConfig;
 import org.apache.kafka.storage.internals.log.RecordValidationException;
 import org.apache.kafka.storage.internals.log.UnifiedLog;
 import org.apache.kafka.storage.log.metrics.BrokerTopicStats;
+import org.xerial.snappy.SnappyError;
 
 /** Appends batches to Apache Kafka's own log, to compare its errors with ours. */
 final class KafkaLogOracle implements AutoCloseable {
@@ -69,7 +70,7 @@ final class KafkaLogOracle implements AutoCloseable {
                     .map((RecordError error) -> error.batchIndex)
                     .toList();
             return new Result(Errors.forException(rejected.invalidException()), indexes);
-        } catch (RuntimeException | IOException rejected) {
+        } catch (RuntimeException | IOException | SnappyError rejected) {
             return new Result(Errors.forException(rejected), List.of());
         }
     }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.partition.TopicSettings;
-import io.millrace.replication.validation.RecordConversion.Converted;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import java.nio.ByteBuffer;
@@ -13,15 +12,11 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
-import org.apache.kafka.common.utils.internals.BufferSupplier;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,17 +63,10 @@ class RecordBatchValidationOracleTest {
         short version = (short) random.nextInt(5, 14);
         String description = "seed " + seed + ", version " + version + ", " + hex(batch);
         KafkaLogOracle.Result kafkaResult = kafka.append(TestBatches.copy(batch), version);
-        RejectedBatch rejected =
-                RecordBatchValidation.check(batch, settings, version, System.currentTimeMillis(), null);
-        boolean decompressed = rejected == null
-                && RecordBatchValidation.needsDecompression(batch, settings, System.currentTimeMillis());
-        if (decompressed && !RecordConversion.acceptQuickly(batch, settings, System.currentTimeMillis())) {
-            rejected = convert(settings, batch);
-        }
+        RejectedBatch rejected = TestBatches.validate(batch, settings, version, System.currentTimeMillis());
         boolean compressed =
                 batch.limit() > RecordBatchFormat.HEADER_SIZE && RecordBatchFormat.compressionId(batch, 0) != 0;
-        if (compressed && !decompressed && rejected == null) {
-            // We do not decompress here: the batch passes if its header is valid.
+        if (compressed && rejected == null && TestBatches.needsOnlyNewOffsets(batch, System.currentTimeMillis())) {
             return;
         }
         if (kafkaResult.error() == Errors.UNKNOWN_SERVER_ERROR) {
@@ -87,42 +75,22 @@ class RecordBatchValidationOracleTest {
             return;
         }
         Errors error = rejected == null ? Errors.NONE : rejected.error();
-        if (decompressed && error == Errors.CORRUPT_MESSAGE) {
+        if (compressed && error == Errors.UNKNOWN_SERVER_ERROR) {
+            // Kafka can meet a malformed record before the fault of the compressed data.
             assertThat(kafkaResult.error()).as(description).isNotEqualTo(Errors.NONE);
             return;
         }
-        if (decompressed && error == Errors.INVALID_RECORD && !isReadable(batch)) {
+        if (compressed && error == Errors.INVALID_RECORD && !TestBatches.isReadable(batch)) {
             // Kafka does not compare the size of a compressed record with its fields, although its consumer does.
             return;
         }
         assertThat(error).as(description).isEqualTo(kafkaResult.error());
-        if (compressed && !decompressed) {
-            return;
-        }
         List<Integer> indexes = rejected == null
                 ? List.of()
                 : rejected.recordErrors().stream()
                         .map(RejectedBatch.RecordError::batchIndex)
                         .toList();
         assertThat(indexes).as(description).isEqualTo(kafkaResult.invalidRecords());
-    }
-
-    private static @Nullable RejectedBatch convert(TopicSettings settings, ByteBuffer batch) {
-        return switch (new RecordConversion(settings, System.currentTimeMillis()).convert(batch)) {
-            case Converted.Batch _ -> null;
-            case Converted.Rejected rejected -> rejected.reason();
-        };
-    }
-
-    private static boolean isReadable(ByteBuffer batch) {
-        try (var records = MemoryRecords.readableRecords(batch)
-                .firstBatch()
-                .streamingIterator(BufferSupplier.NO_CACHING, 1 << 20)) {
-            records.forEachRemaining(_ -> {});
-            return true;
-        } catch (KafkaException unreadable) {
-            return false;
-        }
     }
 
     private ByteBuffer batch() {
@@ -136,9 +104,11 @@ class RecordBatchValidationOracleTest {
             byte[] key = random.nextInt(4) == 0 ? null : bytes();
             records[i] = new SimpleRecord(timestamp, key, random.nextInt(4) == 0 ? null : bytes(), headers);
         }
-        Compression compression = switch (random.nextInt(6)) {
+        Compression compression = switch (random.nextInt(8)) {
             case 0 -> Compression.gzip().build();
             case 1 -> Compression.lz4().build();
+            case 2 -> Compression.snappy().build();
+            case 3 -> Compression.zstd().build();
             default -> Compression.NONE;
         };
         return TestBatches.batch(compression, records);

@@ -40,7 +40,7 @@ public class RecordBatchValidationTest {
         ByteBuffer batch = TestBatches.batch(Compression.snappy().build(), TestBatches.recordWithoutKey(NOW, "v"));
         int firstBlockSize = RecordBatchFormat.RECORDS + 16;
 
-        assertRejected(TestBatches.withChecksum(batch.putInt(firstBlockSize, 500 << 20)), Errors.CORRUPT_MESSAGE);
+        assertRejected(TestBatches.withChecksum(batch.putInt(firstBlockSize, 500 << 20)), Errors.UNKNOWN_SERVER_ERROR);
     }
 
     @Test
@@ -180,31 +180,6 @@ public class RecordBatchValidationTest {
 
         assertThat(RecordBatchFormat.maxTimestamp(batch, 0)).isEqualTo(NOW);
         assertThat(MemoryRecords.readableRecords(batch).batches()).allMatch(RecordBatch::isValid);
-    }
-
-    @Test
-    void needsDecompressionOnlyToCheckOrConvertRecords() {
-        ByteBuffer gzip = TestBatches.batch(Compression.gzip().build(), TestBatches.recordWithoutKey(NOW, "v"));
-        ByteBuffer plain = TestBatches.batch(1, NOW);
-
-        assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
-                .isFalse();
-        settings = settings(withCleanup(Cleanup.COMPACT));
-        assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
-                .isTrue();
-        assertThat(RecordBatchValidation.needsDecompression(plain, settings, NOW))
-                .isFalse();
-    }
-
-    @Test
-    void needsDecompressionIfTheLargestTimestampIsUnsetOrBeforeTheFirst() {
-        ByteBuffer gzip = TestBatches.batch(Compression.gzip().build(), TestBatches.recordWithoutKey(NOW, "v"));
-
-        for (long wrong : new long[] {-1, 0, NOW - 1}) {
-            gzip.putLong(RecordBatchFormat.MAX_TIMESTAMP, wrong);
-            assertThat(RecordBatchValidation.needsDecompression(gzip, settings, NOW))
-                    .isTrue();
-        }
     }
 
     private ByteBuffer withHeaderField(int field, int value) {

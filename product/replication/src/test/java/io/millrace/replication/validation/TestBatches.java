@@ -1,6 +1,8 @@
 package io.millrace.replication.validation;
 
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.partition.TopicSettings;
+import io.millrace.replication.validation.RecordConversion.Converted;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
@@ -11,8 +13,11 @@ import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.internals.BufferSupplier;
 import org.apache.kafka.common.utils.internals.ByteBufferOutputStream;
 import org.apache.kafka.common.utils.internals.ByteUtils;
+import org.jspecify.annotations.Nullable;
+import org.xerial.snappy.SnappyError;
 
 /** Creates record batches for tests. */
 public final class TestBatches {
@@ -62,6 +67,52 @@ public final class TestBatches {
                 .flip();
         batch.putInt(RecordBatchFormat.LENGTH, batch.limit() - RecordBatchFormat.LOG_OVERHEAD);
         return withChecksum(batch);
+    }
+
+    /** Takes the steps of a produce request. Returns null if the batch is accepted. */
+    static @Nullable RejectedBatch validate(ByteBuffer batch, TopicSettings settings, short version, long nowMs) {
+        RejectedBatch rejected = RecordBatchValidation.check(batch, settings, version, nowMs, null);
+        if (rejected != null || new QuickValidation().accepts(batch, settings, nowMs, null)) {
+            return rejected;
+        }
+        return switch (new RecordConversion(settings, nowMs).convert(batch)) {
+            case Converted.Batch converted -> {
+                try (var _ = converted.memory()) {
+                    yield null;
+                }
+            }
+            case Converted.Rejected invalid -> invalid.reason();
+        };
+    }
+
+    /** Whether Kafka's consumer can read all records. */
+    static boolean isReadable(ByteBuffer batch) {
+        var first = MemoryRecords.readableRecords(copy(batch)).firstBatch();
+        if (first == null) {
+            return false;
+        }
+        try (var records = first.streamingIterator(BufferSupplier.NO_CACHING, 1 << 20)) {
+            records.forEachRemaining(_ -> {});
+            return true;
+        } catch (RuntimeException | SnappyError unreadable) {
+            return false;
+        }
+    }
+
+    /**
+     * Whether a readable batch has wrong offsets, and no timestamp that is too late. We renumber its records. Kafka fails with
+     * UNKNOWN_SERVER_ERROR when it tries that, because it has skipped their keys and values.
+     */
+    static boolean needsOnlyNewOffsets(ByteBuffer batch, long nowMs) {
+        boolean hasWrongOffset = false;
+        int index = 0;
+        for (var entry : MemoryRecords.readableRecords(copy(batch)).records()) {
+            if (entry.timestamp() - nowMs > TopicSettings.DEFAULTS.timestampAfterMaxMs()) {
+                return false;
+            }
+            hasWrongOffset |= entry.offset() != index++;
+        }
+        return hasWrongOffset;
     }
 
     /** Corrects the checksum after a change. */

@@ -16,10 +16,12 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
 import io.millrace.replication.partition.TopicSettings;
 import io.millrace.replication.validation.ImportValidation;
+import io.millrace.replication.validation.QuickValidation;
 import io.millrace.replication.validation.RecordBatchValidation;
 import io.millrace.replication.validation.RecordConversion;
 import io.millrace.replication.validation.RecordConversion.Converted;
 import io.millrace.replication.validation.RejectedBatch;
+import io.millrace.replication.validation.SchemaCheck;
 import io.millrace.security.admission.TaskShares;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.PartitionLog;
@@ -42,6 +44,7 @@ import org.apache.kafka.common.message.ProduceResponseData.PartitionProduceRespo
 import org.apache.kafka.common.message.ProduceResponseData.TopicProduceResponse;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +66,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
     private final SchemaValidations schemas;
     private final UnknownProducers unknownProducers;
     private final List<TopicProduceResponse> topics;
+    private final QuickValidation quickValidation = new QuickValidation();
     private final AtomicInteger pendingPartitions = new AtomicInteger(1);
     /** The results of the topic that is being added. */
     private List<PartitionProduceResponse> results = List.of();
@@ -124,28 +128,28 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         TopicSettings settings = partition.settings();
         SchemaValidations.Validation validation =
                 origin == Origin.IMPORT ? null : schemas.begin(partition, settings.schemas(), context.access());
+        SchemaCheck firstPass = validation == null ? null : validation.firstPass();
+        long nowMs = partition.nowMs();
         RejectedBatch rejected = origin == Origin.IMPORT
                 ? ImportValidation.check(
                         batch, image.get().remote().restorePoints().inheritedProducerIds())
-                : RecordBatchValidation.check(
-                        batch,
-                        settings,
-                        context.apiVersion(),
-                        partition.nowMs(),
-                        validation == null ? null : validation.firstPass());
+                : RecordBatchValidation.check(batch, settings, context.apiVersion(), nowMs, firstPass);
         if (rejected != null) {
             reject(partition, result, rejected);
             return;
         }
+        boolean convert = origin != Origin.IMPORT && !quickValidation.accepts(batch, settings, nowMs, firstPass);
         Arrival arrival = unknownProducers.arrived(partition.id(), batch, context.startedNanos(), electedNanos);
         context.retainBody();
         if (validation == null) {
-            appendValid(partition, result, batch, arrival);
+            appendValid(partition, result, batch, arrival, convert);
             return;
         }
-        validation.finish(context.connectionId(), batch, invalid -> {
+        boolean isInspected =
+                !convert || RecordBatchFormat.compressionId(batch, batch.position()) == CompressionType.NONE.id;
+        validation.finish(context.connectionId(), batch, isInspected, invalid -> {
             if (invalid == null) {
-                appendValid(partition, result, batch, arrival);
+                appendValid(partition, result, batch, arrival, convert);
             } else {
                 context.releaseBody();
                 reject(partition, result, invalid);
@@ -153,7 +157,9 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         });
     }
 
-    private void appendValid(Partition partition, PartitionProduceResponse result, ByteBuffer batch, Arrival arrival) {
+    /** @param convert whether the batch still has to pass {@link RecordConversion} */
+    private void appendValid(
+            Partition partition, PartitionProduceResponse result, ByteBuffer batch, Arrival arrival, boolean convert) {
         String transaction = transactionalId;
         if (origin == Origin.IMPORT) {
             partition.append(new Append(partition, result, batch, TransactionVerificationState.NONE, arrival));
@@ -161,7 +167,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
             verifier.verify(new TransactionalBatch(context, partition, transaction, batch) {
                 @Override
                 public void proceed(TransactionVerificationState terms) {
-                    append(new Append(partition, result, batch, terms, arrival), batch);
+                    append(new Append(partition, result, batch, terms, arrival), batch, convert);
                 }
 
                 @Override
@@ -171,20 +177,16 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
                 }
             });
         } else {
-            append(new Append(partition, result, batch, TransactionVerificationState.NONE, arrival), batch);
+            append(new Append(partition, result, batch, TransactionVerificationState.NONE, arrival), batch, convert);
         }
     }
 
-    private void append(Append append, ByteBuffer batch) {
+    private void append(Append append, ByteBuffer batch, boolean convert) {
         Partition partition = append.partition;
-        TopicSettings settings = partition.settings();
-        long nowMs = partition.nowMs();
-        boolean convert = RecordBatchValidation.needsDecompression(batch, settings, nowMs)
-                && !RecordConversion.acceptQuickly(batch, settings, nowMs);
         if (convert || partition.conversions().busy()) {
             partition.conversions().run(conversions.shares().of(context.access(), context.blocking()), () -> {
                 if (convert) {
-                    convertAndAppend(append, batch, new RecordConversion(settings, nowMs));
+                    convertAndAppend(append, batch, new RecordConversion(partition.settings(), partition.nowMs()));
                 } else {
                     partition.append(append);
                 }

@@ -1,6 +1,5 @@
 package io.millrace.broker.api.records;
 
-import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.SchemaRules;
 import io.millrace.replication.validation.RejectedBatch;
@@ -20,7 +19,6 @@ import java.util.function.Consumer;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,11 +95,14 @@ final class SchemaValidations {
         /**
          * Continues after the batch has passed {@link RecordBatchValidation}.
          *
+         * @param isInspected whether {@link #firstPass} has seen the records
          * @param next gets null if the batch is valid. Called on any thread; for valid batches in the order of their arrival
          */
-        void finish(String connectionId, ByteBuffer batch, Consumer<@Nullable RejectedBatch> next) {
-            CompletableFuture<Verdict> verdict =
-                    check == null ? CompletableFuture.completedFuture(Verdict.VALID) : verdict(batch, check);
+        void finish(
+                String connectionId, ByteBuffer batch, boolean isInspected, Consumer<@Nullable RejectedBatch> next) {
+            CompletableFuture<Verdict> verdict = check == null
+                    ? CompletableFuture.completedFuture(Verdict.VALID)
+                    : verdict(batch, check, isInspected);
             Writer writer = new Writer(connectionId, partition);
             if (verdict.isDone() && (lastWaiting.isEmpty() || !lastWaiting.containsKey(writer))) {
                 report(verdict.join(), next);
@@ -135,16 +136,13 @@ final class SchemaValidations {
             lastWaiting.computeIfPresent(writer, (_, last) -> last.batch().equals(this) ? null : last);
         }
 
-        private CompletableFuture<Verdict> verdict(ByteBuffer batch, SchemaCheck schemas) {
-            boolean isCompressed = RecordBatchFormat.compressionId(batch, batch.position()) != CompressionType.NONE.id;
-            if (!isCompressed && !decodesPayloads) {
-                return settle(schemas.finish(), batch, schemas);
-            }
-            SchemaPass pass = new SchemaPass(batch, schemas, decodesPayloads);
-            Verdict quick = pass.attemptQuickly();
-            return quick == null
-                    ? later(CompletableFuture.completedFuture(pass), batch, schemas)
-                    : settle(quick, batch, schemas);
+        private CompletableFuture<Verdict> verdict(ByteBuffer batch, SchemaCheck schemas, boolean isInspected) {
+            return isInspected && !decodesPayloads
+                    ? settle(schemas.finish(), batch, schemas)
+                    : later(
+                            CompletableFuture.completedFuture(new SchemaPass(batch, schemas, decodesPayloads)),
+                            batch,
+                            schemas);
         }
 
         private CompletableFuture<Verdict> settle(Verdict verdict, ByteBuffer batch, SchemaCheck schemas) {

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.ProduceRequestData;
@@ -254,6 +255,48 @@ class ProduceHandlerTest {
             var response = (ProduceResponseData) result.get(60, TimeUnit.SECONDS);
             assertThat(BrokerFixture.partitionResponse(response).errorCode()).isZero();
         }
+    }
+
+    @Test
+    void rejectsCompressedBatchThatConsumersCannotRead() throws Exception {
+        broker.create("t", 1);
+        ByteBuffer batch = BrokerFixture.batch("v").putShort(RecordBatchFormat.ATTRIBUTES, CompressionType.GZIP.id);
+        batch.putInt(RecordBatchFormat.CRC, RecordBatchFormat.computeCrc(batch, 0));
+
+        PartitionProduceResponse refused = broker.produce("t", 0, batch);
+
+        assertThat(Errors.forCode(refused.errorCode())).isEqualTo(Errors.UNKNOWN_SERVER_ERROR);
+        assertThat(refused.errorMessage()).contains("Not in GZIP format");
+        assertThat(broker.produce("t", 0, "next").baseOffset()).isZero();
+    }
+
+    @Test
+    void checksInflatingBatchOutsideTheEventLoopAndKeepsTheOrderOfItsPartition() throws Exception {
+        broker.create("t", 2);
+        var producer = broker.produceHandler();
+        var pool = new LinkedBlockingQueue<Runnable>();
+        BiFunction<Integer, String, CompletableFuture<@Nullable ApiMessage>> send = (partition, value) -> {
+            var context =
+                    new CountingRequestContext(broker, (short) VERSION_WITH_NAMES, "test").withBlocking(pool::add);
+            ByteBuffer batch = BrokerFixture.batch(Compression.zstd().build(), System.currentTimeMillis(), value);
+            return broker.sendAsync(producer, context, BrokerFixture.produceRequest("t", partition, batch));
+        };
+
+        var inflating = send.apply(0, "0".repeat(5_000_000));
+        var behind = send.apply(0, "v");
+
+        assertThat(baseOffset(send.apply(1, "v"))).isZero();
+        assertThat(inflating).isNotDone();
+        assertThat(behind).isNotDone();
+        pool.take().run();
+        pool.take().run();
+        assertThat(baseOffset(inflating)).isZero();
+        assertThat(baseOffset(behind)).isEqualTo(1);
+    }
+
+    private static long baseOffset(CompletableFuture<@Nullable ApiMessage> response) throws Exception {
+        return BrokerFixture.partitionResponse((ProduceResponseData) response.get(60, TimeUnit.SECONDS))
+                .baseOffset();
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.millrace.storage;
 
+import io.millrace.protocol.records.UnreadableRange;
+import java.util.List;
+
 /**
  * The state of a pass over the logs of a broker.
  *
@@ -9,6 +12,8 @@ package io.millrace.storage;
  * @param rebuiltIndexes segments whose indexes were damaged and are rebuilt
  * @param failedLogs logs that could not be checked
  * @param firstFailure the first of them and the reason, empty without one
+ * @param unreadableRanges ranges of intact batches that consumers cannot read. Only a requested pass looks for them
+ * @param unreadable the first of them
  */
 public record CheckProgress(
         int logs,
@@ -17,7 +22,9 @@ public record CheckProgress(
         int damagedRanges,
         int rebuiltIndexes,
         int failedLogs,
-        String firstFailure) {
+        String firstFailure,
+        long unreadableRanges,
+        List<UnreadableRange> unreadable) {
 
     public boolean isFinished() {
         return finishedLogs == logs;

@@ -82,7 +82,7 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
                             Optional.of(request.topic()).filter(topic -> !topic.isEmpty()),
                             request.bytesPerSecond());
         } catch (PolicyViolationException e) {
-            return new VerifyRow(replicas.brokerId(), 0, 0, 0, 0, 0, String.valueOf(e.getMessage()));
+            return VerifyRow.unchecked(replicas.brokerId(), String.valueOf(e.getMessage()));
         }
         return new VerifyRow(
                 replicas.brokerId(),
@@ -91,7 +91,9 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
                 progress.bytes(),
                 progress.damagedRanges(),
                 progress.rebuiltIndexes(),
-                failure(progress));
+                failure(progress),
+                progress.unreadableRanges(),
+                progress.unreadable());
     }
 
     private String failure(CheckProgress progress) {

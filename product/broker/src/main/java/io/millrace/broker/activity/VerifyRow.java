@@ -1,6 +1,8 @@
 package io.millrace.broker.activity;
 
+import io.millrace.protocol.records.UnreadableRange;
 import io.millrace.remote.verify.RequestedCheck;
+import java.util.List;
 
 /**
  * The progress of one broker in a check of its logs. The component names are JSON fields. See {@link CheckProgress}.
@@ -8,7 +10,25 @@ import io.millrace.remote.verify.RequestedCheck;
  * @param failure why logs were not checked, empty if all were
  */
 public record VerifyRow(
-        int broker, int logs, int finishedLogs, long bytes, int damagedRanges, int rebuiltIndexes, String failure) {
+        int broker,
+        int logs,
+        int finishedLogs,
+        long bytes,
+        int damagedRanges,
+        int rebuiltIndexes,
+        String failure,
+        long unreadableRanges,
+        List<UnreadableRange> unreadable) {
+
+    /** Returns the row of a broker that has checked nothing. */
+    public static VerifyRow unchecked(int broker, String failure) {
+        return new VerifyRow(broker, 0, 0, 0, 0, 0, failure, 0, List.of());
+    }
+
+    public VerifyRow withFailure(String reason) {
+        return new VerifyRow(
+                broker, logs, finishedLogs, bytes, damagedRanges, rebuiltIndexes, reason, unreadableRanges, unreadable);
+    }
 
     public boolean finished() {
         return finishedLogs == logs;
@@ -22,6 +42,8 @@ public record VerifyRow(
                 progress.bytes(),
                 progress.faults(),
                 progress.repaired(),
-                progress.failure());
+                progress.failure(),
+                0,
+                List.of());
     }
 }

@@ -12,6 +12,7 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.protocol.operation.RecordJson;
+import io.millrace.protocol.records.UnreadableRange;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,6 +32,7 @@ import picocli.CommandLine.Option;
         description = """
         Each broker reads its segments and indexes, as its background check does. Damaged
         records are repaired from other replicas, and damaged indexes are rebuilt.
+        Compressed batches that consumers cannot read are listed, and stay as they are.
         If the command is interrupted, the brokers stop after a minute.
         With tiered storage they also download the remote segments and the latest
         restore point, and upload again what is missing or damaged there.\
@@ -41,7 +43,7 @@ import picocli.CommandLine.Option;
           millrace cluster verify --topic orders --throttle 20
         Exit codes:
           0  all records are intact or repaired
-          1  damage remains, or a broker was not checked completely\
+          1  damage remains, records are unreadable, or a broker was not checked completely\
         """)
 final class ClusterVerifyCommand extends AdminCommand {
     private static final long POLL_MS_MIN = 50;
@@ -90,6 +92,11 @@ final class ClusterVerifyCommand extends AdminCommand {
         ActivityReport<DamageRow> damage = awaitRepairs(admin);
         List<VerifyRow> brokers = progress.results();
         show(brokers, damage.rows());
+        List<UnreadableRange> unreadable = brokers.stream()
+                .flatMap(row -> row.unreadable().stream())
+                .distinct()
+                .toList();
+        showUnreadable(unreadable);
         var store = StoreVerification.run(admin, topic, !skipsDownloads, target -> check(admin, target));
         showStore(store);
         List<Integer> unchecked = Stream.concat(
@@ -101,8 +108,15 @@ final class ClusterVerifyCommand extends AdminCommand {
                 .distinct()
                 .sorted()
                 .toList();
-        if (!damage.rows().isEmpty() || !unchecked.isEmpty() || store.lost() > 0) {
-            throw CliException.failed(failure(damage, store.lost(), unchecked));
+        List<String> failures = failures(damage, store.lost(), unchecked);
+        if (!unreadable.isEmpty()) {
+            boolean hasMore = brokers.stream()
+                    .anyMatch(row -> row.unreadableRanges() > row.unreadable().size());
+            failures.add("Ranges that Java consumers cannot read: " + (hasMore ? "more than " : "") + unreadable.size()
+                    + '.');
+        }
+        if (!failures.isEmpty()) {
+            throw CliException.failed(String.join(" ", failures));
         }
         if (!json) {
             String intact = skipsDownloads && !store.brokers().isEmpty()
@@ -186,6 +200,16 @@ final class ClusterVerifyCommand extends AdminCommand {
                 row -> print('\n' + Table.printable(row.finding()) + "\n-> " + Table.printable(row.action()) + '\n'));
     }
 
+    private void showUnreadable(List<UnreadableRange> ranges) {
+        for (UnreadableRange range : ranges) {
+            if (json) {
+                printJson("unreadable", range);
+            } else {
+                print('\n' + Table.printable(range.finding()) + "\n-> " + Table.printable(range.action()) + '\n');
+            }
+        }
+    }
+
     private void showStore(StoreVerification store) {
         if (json) {
             store.brokerFields().forEach(this::printJson);
@@ -198,10 +222,11 @@ final class ClusterVerifyCommand extends AdminCommand {
     private void printJson(String type, Record row) {
         Map<String, @Nullable Object> object = JsonText.object("type", type);
         object.putAll(RecordJson.fields(row));
+        object.remove("unreadable"); // each of these ranges has a line of its own
         printJson(object);
     }
 
-    private static String failure(ActivityReport<DamageRow> damage, long lost, List<Integer> unchecked) {
+    private static List<String> failures(ActivityReport<DamageRow> damage, long lost, List<Integer> unchecked) {
         List<String> parts = new ArrayList<>();
         if (!damage.rows().isEmpty()) {
             parts.add("Damaged ranges that are not repaired: " + (damage.truncated() ? "more than " : "")
@@ -214,6 +239,6 @@ final class ClusterVerifyCommand extends AdminCommand {
             parts.add("Brokers that were not checked completely: " + Amounts.brokers(unchecked)
                     + ". Run this again when 'millrace doctor' finds them in order.");
         }
-        return String.join(" ", parts);
+        return parts;
     }
 }

@@ -56,17 +56,8 @@ final class VerifyProgress {
     /** Returns a row for each broker. One that has not finished has a failure. */
     List<VerifyRow> results() {
         return ids().map(broker -> {
-                    VerifyRow row = brokers.getOrDefault(broker, new VerifyRow(broker, 0, 0, 0, 0, 0, ""));
-                    return isFinished(broker)
-                            ? row
-                            : new VerifyRow(
-                                    broker,
-                                    row.logs(),
-                                    row.finishedLogs(),
-                                    row.bytes(),
-                                    row.damagedRanges(),
-                                    row.rebuiltIndexes(),
-                                    NO_ANSWER);
+                    VerifyRow row = brokers.getOrDefault(broker, VerifyRow.unchecked(broker, ""));
+                    return isFinished(broker) ? row : row.withFailure(NO_ANSWER);
                 })
                 .toList();
     }

@@ -5,6 +5,8 @@ import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.schemas.RegistryUnavailableException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetOutOfRangeException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigException;
@@ -15,6 +17,7 @@ import org.apache.kafka.common.errors.SslAuthenticationException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 import org.jspecify.annotations.Nullable;
 
 /** Maps exceptions to error messages and exit codes. */
@@ -70,6 +73,13 @@ public final class CommandErrors {
                                 + " MB is too small. Run it again with more, such as MILLRACE_JAVA_OPTS=-Xmx"
                                 + Math.ceilDiv(4 * Runtime.getRuntime().maxMemory(), 1 << 30) + "g.");
             case ConfigException e -> failure(ExitCode.USAGE, e, message + '.');
+            case Throwable e
+            when isUnreadableBatch(e) ->
+                failure(
+                        ExitCode.FAILED,
+                        e,
+                        "A record batch cannot be read: " + message
+                                + ". 'millrace cluster verify' names its offsets, and how to get past them.");
             case KafkaException e -> failure(ExitCode.FAILED, e, explainClientFailure(e));
             default ->
                 failure(
@@ -78,6 +88,13 @@ public final class CommandErrors {
                         "Unexpected " + cause.getClass().getSimpleName() + ": " + message
                                 + ". This is a bug in Millrace. --verbose shows the stack trace.");
         };
+    }
+
+    /** The codecs throw exceptions of any type. Only their origin in Kafka's reader of records tells them from bugs. */
+    private static boolean isUnreadableBatch(Throwable failure) {
+        return Stream.of(failure.getStackTrace())
+                .anyMatch(frame -> frame.getClassName().startsWith(DefaultRecordBatch.class.getName())
+                        && Set.of("recordInputStream", "next").contains(frame.getMethodName()));
     }
 
     /** Kafka's client wraps the failure of a {@link SavedLogin} several times. */

@@ -5,6 +5,8 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.record.ConsumeCommand.Selection;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.protocol.records.UnreadableRange;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -21,6 +23,7 @@ import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.PartitionInfo;
 import org.apache.kafka.common.TopicPartition;
@@ -72,7 +75,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             subscribe();
             int emptyPolls = 0;
             while (!isDone()) {
-                ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL_TIMEOUT);
+                ConsumerRecords<byte[], byte[]> records = poll();
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
                 records.partitions().forEach(partition -> print(partition, records.records(partition)));
                 if (!destination.flush()) {
@@ -89,6 +92,34 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         } catch (WakeupException e) {
             commit();
             return false;
+        }
+    }
+
+    private ConsumerRecords<byte[], byte[]> poll() {
+        try {
+            return consumer.poll(POLL_TIMEOUT);
+        } catch (KafkaException failure) {
+            // The consumer names the partition of a batch that it cannot read only in this text, and its offsets not at
+            // all.
+            String text = String.valueOf(failure.getMessage());
+            Optional<UnreadableRange> unreadable = consumer.assignment().stream()
+                    .filter(partition -> text.contains("next record from " + partition + ". "))
+                    .findFirst()
+                    .flatMap(partition -> findUnreadable(partition, failure));
+            if (unreadable.isEmpty()) {
+                throw failure;
+            }
+            throw CliException.failed(
+                    unreadable.get().finding() + ' ' + unreadable.get().action(), failure);
+        }
+    }
+
+    private Optional<UnreadableRange> findUnreadable(TopicPartition partition, KafkaException failure) {
+        try (var logs = new ClusterLogs(client.withUserProperties(client.connect()))) {
+            return logs.firstUnreadable(partition, consumer.position(partition));
+        } catch (KafkaException damagedOrUnreachable) {
+            failure.addSuppressed(damagedOrUnreachable);
+            return Optional.empty();
         }
     }
 

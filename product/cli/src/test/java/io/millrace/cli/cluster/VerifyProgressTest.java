@@ -15,7 +15,7 @@ class VerifyProgressTest {
     }
 
     private static VerifyRow row(int broker, int finishedLogs) {
-        return new VerifyRow(broker, 2, finishedLogs, 0, 0, 0, "");
+        return new VerifyRow(broker, 2, finishedLogs, 0, 0, 0, "", 0, List.of());
     }
 
     @Test

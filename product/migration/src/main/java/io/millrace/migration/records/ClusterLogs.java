@@ -7,6 +7,7 @@ import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.RecordImport;
+import io.millrace.protocol.records.UnreadableRange;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -142,6 +143,28 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
             }
         }
         return List.of();
+    }
+
+    /**
+     * Fetches once, and returns the first batches in the response that match their checksums but cannot be read.
+     *
+     * @throws CorruptRecordException if a batch has a wrong checksum
+     */
+    public Optional<UnreadableRange> firstUnreadable(TopicPartition partition, long fromOffset) {
+        var range = new PartitionRange(partition, fromOffset, Long.MAX_VALUE, false);
+        Optional<UnreadableRange> found = Optional.empty();
+        for (ByteBuffer batch : atLeader(partition, leader -> fetch(leader, range, FETCH_WAIT_MS))
+                .batches()) {
+            Optional<UnreadableRange> next = UnreadableRange.ofBatch(partition, batch);
+            if (found.isPresent()) {
+                next = next.flatMap(found.get()::joinedWith);
+                if (next.isEmpty()) {
+                    break;
+                }
+            }
+            found = next;
+        }
+        return found;
     }
 
     private List<ByteBuffer> read(Node leader, PartitionRange range, AtomicInteger emptyFetches) {

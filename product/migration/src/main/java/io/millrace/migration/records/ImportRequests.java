@@ -2,6 +2,7 @@ package io.millrace.migration.records;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
+import io.millrace.protocol.records.UnreadableRange;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,13 +25,15 @@ final class ImportRequests {
 
     /**
      * Adds a batch of a compacted log, extended over the gap before it where possible. A fetch in the gap then returns
-     * records, as in Kafka. It could otherwise return just an empty batch, on which kafka-python 2.0 fails.
+     * records, as in Kafka. It could otherwise return just an empty batch, on which kafka-python 2.0 fails. A batch that cannot be read
+     * stays as it is, because encoding it again would fail or drop some of its bytes.
      */
     void addCompacted(ByteBuffer batch) {
         boolean extend = RawBatches.baseOffset(batch) > nextOffset
                 && RawBatches.endOffset(batch) - nextOffset <= RecordImport.OFFSETS_MAX
                 && RecordBatchFormat.recordCount(batch, 0) > 0
-                && !RecordBatchFormat.isControl(batch, 0);
+                && !RecordBatchFormat.isControl(batch, 0)
+                && UnreadableRange.problem(batch).isEmpty();
         add(extend ? RawBatches.withBaseOffset(batch, nextOffset) : batch);
     }
 

@@ -64,7 +64,7 @@ final class BackgroundCheck {
     void startOrStop() {
         if (pass == null && isDue()) {
             startedMs = position == null ? context.nowMs() : startedMs;
-            advanced(new CheckPass(context, log -> true, position));
+            advanced(new CheckPass(context, log -> true, position, null));
         } else if (!config.isOn()) {
             close();
         }

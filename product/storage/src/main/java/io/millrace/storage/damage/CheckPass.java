@@ -21,6 +21,7 @@ final class CheckPass {
 
     private final CheckContext context;
     private final List<TopicIdPartition> logs;
+    private final @Nullable UnreadableBatches unreadable;
     private long fromOffset;
     private @Nullable LogScan scan;
 
@@ -29,8 +30,16 @@ final class CheckPass {
 
     private volatile CheckProgress progress;
 
-    /** @param from the place at which an earlier pass was interrupted */
-    CheckPass(CheckContext context, Predicate<TopicIdPartition> included, @Nullable LogPlace from) {
+    /**
+     * @param from the place at which an earlier pass was interrupted
+     * @param unreadable null if the pass decompresses nothing
+     */
+    CheckPass(
+            CheckContext context,
+            Predicate<TopicIdPartition> included,
+            @Nullable LogPlace from,
+            @Nullable UnreadableBatches unreadable) {
+        this.unreadable = unreadable;
         this.context = context;
         this.logs = context.directories().all().stream()
                 .flatMap(directory -> directory.volume().assigned().values().stream())
@@ -40,7 +49,7 @@ final class CheckPass {
                 .sorted(ORDER)
                 .toList();
         this.fromOffset = from != null && logs.contains(from.log()) ? from.offset() : 0;
-        this.before = new CheckProgress(logs.size(), 0, 0, 0, 0, 0, "");
+        this.before = new CheckProgress(logs.size(), 0, 0, 0, 0, 0, "", 0, List.of());
         this.progress = before;
     }
 
@@ -60,8 +69,9 @@ final class CheckPass {
     /** Takes a step, and returns its cost in bytes. */
     long step() {
         TopicIdPartition log = logs.get(before.finishedLogs());
-        LogScan present =
-                scan == null ? new LogScan(context, log, fromOffset, Long.MAX_VALUE, ScanReads.UNCACHED, false) : scan;
+        LogScan present = scan == null
+                ? new LogScan(context, log, fromOffset, Long.MAX_VALUE, ScanReads.UNCACHED, false, unreadable)
+                : scan;
         long cost = present.step();
         Optional<String> failure = present.failure().map(reason -> log.topicPartition() + ": " + reason);
         failure.ifPresent(text -> LOG.info("Cannot check the log of {}", text));
@@ -72,7 +82,9 @@ final class CheckPass {
                 before.damagedRanges() + present.damagedRanges(),
                 before.rebuiltIndexes() + present.rebuiltIndexes(),
                 before.failedLogs() + (failure.isPresent() ? 1 : 0),
-                before.failedLogs() > 0 ? before.firstFailure() : failure.orElse(""));
+                before.failedLogs() > 0 ? before.firstFailure() : failure.orElse(""),
+                unreadable == null ? 0 : unreadable.ranges(),
+                unreadable == null ? List.of() : unreadable.listed());
         scan = present.isFinished() ? null : present;
         if (present.isFinished()) {
             before = progress;

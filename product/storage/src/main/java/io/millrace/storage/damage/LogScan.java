@@ -13,6 +13,7 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.recovery.ProducerLoader;
+import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
 import io.millrace.storage.segment.SegmentDamage;
 import java.io.IOException;
@@ -46,6 +47,7 @@ final class LogScan {
     private final TopicIdPartition partition;
     private final ScanReads reads;
     private final boolean mustOpen;
+    private final @Nullable UnreadableBatches unreadable;
     private long nextOffset;
     private long toOffset;
     private @Nullable Target target;
@@ -79,7 +81,9 @@ final class LogScan {
             long fromOffset,
             long toOffset,
             ScanReads reads,
-            boolean mustOpen) {
+            boolean mustOpen,
+            @Nullable UnreadableBatches unreadable) {
+        this.unreadable = unreadable;
         this.context = context;
         this.partition = partition;
         this.nextOffset = fromOffset;
@@ -157,7 +161,7 @@ final class LogScan {
         if (log == null || scan == null) {
             return;
         }
-        bytes += scan.step(STEP_BYTES, toOffset);
+        bytes += scan.step(STEP_BYTES, toOffset, batch -> checkRecords(log.state(), batch));
         boolean seemsWrong = !scan.found().isEmpty()
                 || scan.checkedIndexes()
                         .filter(indexes -> indexes.areLookupsDamaged() || indexes.areTransactionsDamaged())
@@ -172,6 +176,16 @@ final class LogScan {
         } else if (open == null || record(open, scan)) {
             finishSegmentIfDone(scan);
         }
+    }
+
+    /** Returns the bytes that were decompressed for it. */
+    private long checkRecords(LogState state, BatchCursor batch) throws IOException {
+        if (unreadable == null || batch.lastOffset() < state.start().offset()) {
+            return 0;
+        }
+        long before = unreadable.decompressedBytes();
+        unreadable.check(partition.topicPartition(), batch);
+        return unreadable.decompressedBytes() - before;
     }
 
     private void startSegment() throws IOException {

@@ -55,7 +55,7 @@ final class RangeChecks {
         Range range = waiting.keySet().iterator().next();
         return new Running(
                 range,
-                new LogScan(context, range.log(), range.fromOffset(), range.toOffset(), range.reads(), true),
+                new LogScan(context, range.log(), range.fromOffset(), range.toOffset(), range.reads(), true, null),
                 Objects.requireNonNull(waiting.remove(range)));
     }
 

@@ -44,7 +44,9 @@ final class RequestedPasses {
         if (requested == null) {
             makeRoom();
             requested = new Requested(
-                    new CheckPass(context, log -> topic.map(log.topic()::equals).orElse(true), null), bytesPerSecond);
+                    new CheckPass(
+                            context, log -> topic.map(log.topic()::equals).orElse(true), null, new UnreadableBatches()),
+                    bytesPerSecond);
             passes.put(id, requested);
         }
         requested.askedMs = context.steadyMs();

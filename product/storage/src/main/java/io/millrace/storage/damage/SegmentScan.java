@@ -22,6 +22,9 @@ final class SegmentScan implements AutoCloseable {
     /** A scan starts at the segment's start if so many entries of the index do not lead to an intact batch. */
     private static final int INDEX_ENTRIES_MAX = 64;
 
+    /** A step decompresses about so many times the bytes that it may read. */
+    private static final long DECOMPRESSED_FACTOR = 16;
+
     private final Segment segment;
     private final SegmentBounds bounds;
     private final BlockReader file;
@@ -90,11 +93,16 @@ final class SegmentScan implements AutoCloseable {
     /**
      * Reads about so many bytes, but not beyond the first intact batch at or behind an offset.
      *
+     * @param records gets each intact batch, and returns how many bytes it has decompressed
      * @return the bytes that were checked
      */
-    int step(int bytes, long toOffset) throws IOException {
+    int step(int bytes, long toOffset, IoFunction<BatchCursor, Long> records) throws IOException {
         int start = scan.position();
-        while (!atEnd && scan.position() - start < bytes && !isBeyond(toOffset)) {
+        long decompressed = 0;
+        while (!atEnd
+                && scan.position() - start < bytes
+                && decompressed < DECOMPRESSED_FACTOR * bytes
+                && !isBeyond(toOffset)) {
             atEnd = !scan.next();
             if (indexes != null && !scan.hasFound()) {
                 if (atEnd) {
@@ -103,6 +111,7 @@ final class SegmentScan implements AutoCloseable {
                     indexes.checkBatch(scan.batch());
                 }
             }
+            decompressed += atEnd ? 0 : records.apply(scan.batch());
         }
         return scan.position() - start;
     }

@@ -9,6 +9,7 @@
  * {@link io.millrace.storage.damage.LogScan}           checks a range of one log, segment by segment
  * {@link io.millrace.storage.damage.SegmentScan}       reads a segment and its indexes
  * {@link io.millrace.storage.damage.DamagedLogs}       lists the logs with damage, and informs listeners
+ * {@link io.millrace.storage.damage.UnreadableBatches} lists intact batches that consumers cannot read, in requested passes
  * </pre>
  */
 @NullMarked

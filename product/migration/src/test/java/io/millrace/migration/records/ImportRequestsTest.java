@@ -1,0 +1,27 @@
+package io.millrace.migration.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.protocol.RecordBatchFormat;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.junit.jupiter.api.Test;
+
+class ImportRequestsTest {
+    @Test
+    void copiesBatchWithMoreRecordsThanItsHeaderSaysUnchangedBehindAGap() {
+        SimpleRecord entry = new SimpleRecord(1, new byte[1], new byte[1]);
+        ByteBuffer batch = MemoryRecords.withRecords(5, Compression.gzip().build(), entry, entry)
+                .buffer()
+                .putInt(RecordBatchFormat.RECORD_COUNT, 1);
+        batch.putInt(RecordBatchFormat.CRC, RecordBatchFormat.computeCrc(batch, 0));
+        var requests = new ImportRequests(0);
+
+        requests.addCompacted(batch);
+
+        assertThat(requests.batchesByRequest()).containsExactly(List.of(RawBatches.empty(0, 5), batch));
+    }
+}

@@ -111,20 +111,13 @@ final class RecordCursor {
             } else {
                 break;
             }
-            int offsetDelta;
-            if (hasOneByte(ahead)) {
-                offsetDelta = ofOneByte(ahead);
-                ahead <<= 8;
-            } else if (hasTwoBytes(ahead)) {
-                offsetDelta = ofTwoBytes(ahead);
-                ahead <<= 16;
-                at++;
-            } else {
+            boolean isShort = hasOneByte(ahead);
+            int offsetDelta = isShort ? ofOneByte(ahead) : ofTwoBytes(ahead);
+            at += isShort ? 0 : 1;
+            if (end > limit || at >= end || !(isShort || hasTwoBytes(ahead))) {
                 break;
             }
-            if (end > limit || at >= end) {
-                break;
-            }
+            ahead <<= isShort ? 8 : 16;
             int keyField = at - 1;
             int keySize = ofOneByte(ahead); // has the right sign also if a second byte follows
             if (!hasOneByte(ahead)) {

@@ -17,6 +17,7 @@ import net.jpountz.lz4.LZ4FrameOutputStream.BLOCKSIZE;
 import net.jpountz.lz4.LZ4FrameOutputStream.FLG.Bits;
 import net.jpountz.xxhash.XXHashFactory;
 import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.utils.Utils;
 import org.xerial.snappy.Snappy;
 import org.xerial.snappy.SnappyOutputStream;
 
@@ -96,7 +97,7 @@ final class CompressedForms {
     }
 
     static byte[] records(ByteBuffer plain) {
-        return Arrays.copyOfRange(plain.array(), RecordBatchFormat.RECORDS, plain.limit());
+        return Utils.toArray(plain.duplicate().position(RecordBatchFormat.RECORDS));
     }
 
     /** Returns the header of an uncompressed batch with other contents, in direct memory like a request. */

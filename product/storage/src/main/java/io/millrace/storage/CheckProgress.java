@@ -1,6 +1,6 @@
 package io.millrace.storage;
 
-import io.millrace.protocol.records.UnreadableRange;
+import io.millrace.protocol.records.UnreadableOffsets;
 import java.util.List;
 
 /**
@@ -24,7 +24,7 @@ public record CheckProgress(
         int failedLogs,
         String firstFailure,
         long unreadableRanges,
-        List<UnreadableRange> unreadable) {
+        List<UnreadableOffsets> unreadable) {
 
     public boolean isFinished() {
         return finishedLogs == logs;

@@ -1,6 +1,6 @@
 package io.millrace.broker.activity;
 
-import io.millrace.protocol.records.UnreadableRange;
+import io.millrace.protocol.records.UnreadableOffsets;
 import io.millrace.remote.verify.RequestedCheck;
 import java.util.List;
 
@@ -18,7 +18,7 @@ public record VerifyRow(
         int rebuiltIndexes,
         String failure,
         long unreadableRanges,
-        List<UnreadableRange> unreadable) {
+        List<UnreadableOffsets> unreadable) {
 
     /** Returns the row of a broker that has checked nothing. */
     public static VerifyRow unchecked(int broker, String failure) {

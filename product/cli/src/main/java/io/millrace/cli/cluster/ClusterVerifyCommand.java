@@ -12,7 +12,7 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.protocol.operation.RecordJson;
-import io.millrace.protocol.records.UnreadableRange;
+import io.millrace.protocol.records.UnreadableOffsets;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +92,7 @@ final class ClusterVerifyCommand extends AdminCommand {
         ActivityReport<DamageRow> damage = awaitRepairs(admin);
         List<VerifyRow> brokers = progress.results();
         show(brokers, damage.rows());
-        List<UnreadableRange> unreadable = brokers.stream()
+        List<UnreadableOffsets> unreadable = brokers.stream()
                 .flatMap(row -> row.unreadable().stream())
                 .distinct()
                 .toList();
@@ -200,8 +200,8 @@ final class ClusterVerifyCommand extends AdminCommand {
                 row -> print('\n' + Table.printable(row.finding()) + "\n-> " + Table.printable(row.action()) + '\n'));
     }
 
-    private void showUnreadable(List<UnreadableRange> ranges) {
-        for (UnreadableRange range : ranges) {
+    private void showUnreadable(List<UnreadableOffsets> ranges) {
+        for (UnreadableOffsets range : ranges) {
             if (json) {
                 printJson("unreadable", range);
             } else {

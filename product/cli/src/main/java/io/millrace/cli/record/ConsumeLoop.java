@@ -6,7 +6,7 @@ import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.record.ConsumeCommand.Selection;
 import io.millrace.migration.records.ClusterLogs;
-import io.millrace.protocol.records.UnreadableRange;
+import io.millrace.protocol.records.UnreadableOffsets;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -102,7 +102,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             // The consumer names the partition of a batch that it cannot read only in this text, and its offsets not at
             // all.
             String text = String.valueOf(failure.getMessage());
-            Optional<UnreadableRange> unreadable = consumer.assignment().stream()
+            Optional<UnreadableOffsets> unreadable = consumer.assignment().stream()
                     .filter(partition -> text.contains("next record from " + partition + ". "))
                     .findFirst()
                     .flatMap(partition -> findUnreadable(partition, failure));
@@ -114,7 +114,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         }
     }
 
-    private Optional<UnreadableRange> findUnreadable(TopicPartition partition, KafkaException failure) {
+    private Optional<UnreadableOffsets> findUnreadable(TopicPartition partition, KafkaException failure) {
         try (var logs = new ClusterLogs(client.withUserProperties(client.connect()))) {
             return logs.firstUnreadable(partition, consumer.position(partition));
         } catch (KafkaException damagedOrUnreachable) {

@@ -7,7 +7,7 @@ import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.RecordImport;
-import io.millrace.protocol.records.UnreadableRange;
+import io.millrace.protocol.records.UnreadableOffsets;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collection;
@@ -150,12 +150,12 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
      *
      * @throws CorruptRecordException if a batch has a wrong checksum
      */
-    public Optional<UnreadableRange> firstUnreadable(TopicPartition partition, long fromOffset) {
+    public Optional<UnreadableOffsets> firstUnreadable(TopicPartition partition, long fromOffset) {
         var range = new PartitionRange(partition, fromOffset, Long.MAX_VALUE, false);
-        Optional<UnreadableRange> found = Optional.empty();
+        Optional<UnreadableOffsets> found = Optional.empty();
         for (ByteBuffer batch : atLeader(partition, leader -> fetch(leader, range, FETCH_WAIT_MS))
                 .batches()) {
-            Optional<UnreadableRange> next = UnreadableRange.ofBatch(partition, batch);
+            Optional<UnreadableOffsets> next = UnreadableOffsets.ofBatch(partition, batch);
             if (found.isPresent()) {
                 next = next.flatMap(found.get()::joinedWith);
                 if (next.isEmpty()) {

@@ -2,7 +2,7 @@ package io.millrace.migration.records;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.RecordImport;
-import io.millrace.protocol.records.UnreadableRange;
+import io.millrace.protocol.records.UnreadableOffsets;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,7 +33,7 @@ final class ImportRequests {
                 && RawBatches.endOffset(batch) - nextOffset <= RecordImport.OFFSETS_MAX
                 && RecordBatchFormat.recordCount(batch, 0) > 0
                 && !RecordBatchFormat.isControl(batch, 0)
-                && UnreadableRange.problem(batch).isEmpty();
+                && UnreadableOffsets.problem(batch).isEmpty();
         add(extend ? RawBatches.withBaseOffset(batch, nextOffset) : batch);
     }
 

@@ -8,7 +8,7 @@
  * RecordMemory        the budget for whole batches, whole records and decompressors
  * BatchMemory         what a batch needs of that budget
  * LoadedBatch         a batch on the heap, with its part of the budget
- * UnreadableRange     stored batches that match their checksums, but cannot be read
+ * UnreadableOffsets   stored batches that match their checksums, but cannot be read
  * </pre>
  */
 @NullMarked

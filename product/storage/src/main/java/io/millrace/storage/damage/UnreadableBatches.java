@@ -2,7 +2,7 @@ package io.millrace.storage.damage;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.records.RecordStream;
-import io.millrace.protocol.records.UnreadableRange;
+import io.millrace.protocol.records.UnreadableOffsets;
 import io.millrace.storage.segment.BatchCursor;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -21,8 +21,8 @@ final class UnreadableBatches {
     /** Further ranges are only counted. */
     static final int LISTED_MAX = 100;
 
-    private final List<UnreadableRange> listed = new ArrayList<>();
-    private @Nullable UnreadableRange last;
+    private final List<UnreadableOffsets> listed = new ArrayList<>();
+    private @Nullable UnreadableOffsets last;
     private long ranges;
     private long decompressedBytes;
 
@@ -35,7 +35,7 @@ final class UnreadableBatches {
         try {
             batch.readRecords(this::skipAll);
         } catch (KafkaException unreadable) {
-            add(UnreadableRange.of(
+            add(UnreadableOffsets.of(
                     partition, batch.baseOffset(), batch.lastOffset(), String.valueOf(unreadable.getMessage())));
         }
     }
@@ -56,9 +56,9 @@ final class UnreadableBatches {
                 && offset <= last.lastOffset();
     }
 
-    private void add(UnreadableRange batch) {
-        Optional<UnreadableRange> joined = last == null ? Optional.empty() : last.joinedWith(batch);
-        UnreadableRange range = joined.orElse(batch);
+    private void add(UnreadableOffsets batch) {
+        Optional<UnreadableOffsets> joined = last == null ? Optional.empty() : last.joinedWith(batch);
+        UnreadableOffsets range = joined.orElse(batch);
         last = range;
         ranges += joined.isPresent() ? 0 : 1;
         if (ranges <= LISTED_MAX) {
@@ -73,7 +73,7 @@ final class UnreadableBatches {
         return ranges;
     }
 
-    List<UnreadableRange> listed() {
+    List<UnreadableOffsets> listed() {
         return List.copyOf(listed);
     }
 

@@ -15,13 +15,13 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param reason why the first batch cannot be read
  */
-public record UnreadableRange(String topic, int partition, long firstOffset, long lastOffset, String reason) {
-    public static UnreadableRange of(TopicPartition partition, long firstOffset, long lastOffset, String reason) {
-        return new UnreadableRange(partition.topic(), partition.partition(), firstOffset, lastOffset, reason);
+public record UnreadableOffsets(String topic, int partition, long firstOffset, long lastOffset, String reason) {
+    public static UnreadableOffsets of(TopicPartition partition, long firstOffset, long lastOffset, String reason) {
+        return new UnreadableOffsets(partition.topic(), partition.partition(), firstOffset, lastOffset, reason);
     }
 
     /** Returns the offsets of a batch if it has a {@link #problem}. */
-    public static Optional<UnreadableRange> ofBatch(TopicPartition partition, ByteBuffer batch) {
+    public static Optional<UnreadableOffsets> ofBatch(TopicPartition partition, ByteBuffer batch) {
         long firstOffset = RecordBatchFormat.baseOffset(batch, batch.position());
         long lastOffset = RecordBatchFormat.lastOffset(batch, batch.position());
         return problem(batch).map(reason -> of(partition, firstOffset, lastOffset, reason));
@@ -41,9 +41,9 @@ public record UnreadableRange(String topic, int partition, long firstOffset, lon
     }
 
     /** Returns one range for both, if the other one starts directly behind this one. */
-    public Optional<UnreadableRange> joinedWith(UnreadableRange next) {
+    public Optional<UnreadableOffsets> joinedWith(UnreadableOffsets next) {
         return next.topic.equals(topic) && next.partition == partition && next.firstOffset == lastOffset + 1
-                ? Optional.of(new UnreadableRange(topic, partition, firstOffset, next.lastOffset, reason))
+                ? Optional.of(new UnreadableOffsets(topic, partition, firstOffset, next.lastOffset, reason))
                 : Optional.empty();
     }
 

@@ -45,6 +45,8 @@ public final class ApplicationClients implements ObservedClients {
     private final Recorder acknowledgementNanos = new Recorder(3);
     private final Recorder deliveryNanos = new Recorder(3);
     private final AtomicInteger finishedProducers = new AtomicInteger();
+    private final Pause producersPause = new Pause(threads);
+    private final Pause consumersPause = new Pause(threads);
     private volatile boolean isSending = true;
     private Observer onAcknowledgement = (_, _, _, _) -> {};
     private Observer onDelivery = (_, _, _, _) -> {};
@@ -103,6 +105,24 @@ public final class ApplicationClients implements ObservedClients {
     @Override
     public boolean isRunning() {
         return threads.isRunning();
+    }
+
+    /**
+     * Returns when all records are delivered. The clients stay connected and in their groups, but neither fetch nor commit until {@link #resume}. That has
+     * to be within five minutes, their max.poll.interval.ms.
+     */
+    void pause(ServerProcesses brokers) throws Exception {
+        producersPause.begin();
+        brokers.await(
+                "the last records of a turn",
+                () -> (producersPause.waitingThreads() == PRODUCERS && completedRecords() >= acknowledgedRecords())
+                        || !threads.isRunning());
+        consumersPause.begin();
+    }
+
+    void resume() {
+        consumersPause.end();
+        producersPause.end();
     }
 
     /** Returns the times of the acknowledgements since the last call or measurement. */
@@ -164,6 +184,12 @@ public final class ApplicationClients implements ObservedClients {
             }
             long start = System.nanoTime();
             for (long sent = 0; isSending && threads.isRunning() && sendFailure.get() == null; ) {
+                if (producersPause.hasBegun()) {
+                    producer.flush();
+                    producersPause.awaitEnd();
+                    start = System.nanoTime() - nanosUntilDue(sent);
+                    continue;
+                }
                 if (perTransaction > 0) {
                     producer.beginTransaction();
                 }
@@ -184,17 +210,21 @@ public final class ApplicationClients implements ObservedClients {
 
     /** Returns the time at which a producer's next record is due. */
     private long awaitDue(long startNanos, long sent) {
-        if (load.recordsPerSecond() == ApplicationLoad.UNLIMITED) {
+        if (!load.hasFixedRate()) {
             while (sent * PRODUCERS - completedRecords() > LAG_MAX && threads.isRunning()) {
                 LockSupport.parkNanos(PAUSE_NANOS_MIN);
             }
             return System.nanoTime();
         }
-        long due = startNanos + (long) (sent * 1e9 * PRODUCERS / load.recordsPerSecond());
+        long due = startNanos + nanosUntilDue(sent);
         for (long early = due - System.nanoTime(); early > 0; early = due - System.nanoTime()) {
             LockSupport.parkNanos(Math.max(PAUSE_NANOS_MIN, early));
         }
         return due;
+    }
+
+    private long nanosUntilDue(long sent) {
+        return load.hasFixedRate() ? (long) (sent * 1e9 * PRODUCERS / load.recordsPerSecond()) : 0;
     }
 
     private void send(Producer<String, byte[]> producer, AccessLog values, long number, long dueNanos) {
@@ -216,7 +246,7 @@ public final class ApplicationClients implements ObservedClients {
         });
     }
 
-    private void consume(String group) {
+    private void consume(String group) throws InterruptedException {
         var settings = new HashMap<>(connection);
         settings.putAll(
                 Map.of("group.id", group, "auto.offset.reset", "earliest", "isolation.level", "read_committed"));
@@ -237,6 +267,7 @@ public final class ApplicationClients implements ObservedClients {
                     }
                 }
                 delivered.add(records.count());
+                consumersPause.awaitEnd();
             }
         }
     }

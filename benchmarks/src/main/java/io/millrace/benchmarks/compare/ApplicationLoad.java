@@ -1,6 +1,7 @@
 package io.millrace.benchmarks.compare;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 
 /**
@@ -39,6 +40,13 @@ public record ApplicationLoad(
                 "Services", one ? 100 : 30, new Records(1_000, true, 0), one ? 3_000 : 300, one ? 2 : 1, Map.of());
     }
 
+    /** The records of {@link #services}, for one group. */
+    static ApplicationLoad wide(int brokers, int partitions) {
+        ApplicationLoad services = services(brokers);
+        String name = String.format(Locale.ROOT, "%,d partitions", partitions);
+        return new ApplicationLoad(name, partitions, services.records, services.recordsPerSecond, 1, Map.of());
+    }
+
     static ApplicationLoad fanOut(int brokers) {
         return new ApplicationLoad(
                 "Fan-out",
@@ -52,6 +60,19 @@ public record ApplicationLoad(
     static ApplicationLoad smallRecords() {
         return new ApplicationLoad(
                 "100-byte records", 12, new Records(100, false, 0), UNLIMITED, 1, Map.of("batch.size", 128 << 10));
+    }
+
+    boolean hasFixedRate() {
+        return recordsPerSecond != UNLIMITED;
+    }
+
+    /** The amount of work for which counts are stated. */
+    String unit() {
+        return records.perTransaction > 0 ? "transaction" : "1,000 records";
+    }
+
+    double units(long recordCount) {
+        return (double) recordCount / (records.perTransaction > 0 ? records.perTransaction : 1_000);
     }
 
     ApplicationLoad atPercentOfRate(int percent) {

@@ -26,6 +26,7 @@ public record BrokerProgram(String name, Path root, boolean tls, String furtherS
     private static final String KAFKA = "Kafka";
     private static final String KAFKA_STORE_JARS = "benchmarks/target/kafka-tiered";
     private static final String MILLRACE = "Millrace";
+    private static final String VARIANT = "Variant";
 
     /** One broker of a cluster whose ports follow each other. */
     record Place(Path directory, int firstPort, int index, int brokers) {
@@ -50,9 +51,12 @@ public record BrokerProgram(String name, Path root, boolean tls, String furtherS
         return new BrokerProgram(MILLRACE, Options.path("clone"), tls);
     }
 
-    /** Returns the programs that --servers and --baseline select. */
+    /** Returns the programs that --servers, --baseline and --variant select. */
     public static List<BrokerProgram> selected() {
         var all = new ArrayList<>(List.of(new BrokerProgram(KAFKA, Options.path("clone"), false), millrace(false)));
+        if (Options.isGiven("variant")) {
+            all.add(new BrokerProgram(VARIANT, Options.path("clone"), false));
+        }
         if (Options.isGiven("baseline")) {
             all.add(new BrokerProgram("Baseline", Options.path("baseline"), false));
         }
@@ -109,14 +113,16 @@ public record BrokerProgram(String name, Path root, boolean tls, String furtherS
 
     private List<String> millraceCommand(Place place) throws IOException, InterruptedException {
         Path launcher = root.resolve(Files.exists(root.resolve("millrace")) ? "millrace" : "bin/millrace");
-        var command = new ArrayList<>(List.of(launcher.toString(), "start"));
+        var command = new ArrayList<String>();
+        if (name.equals(VARIANT)) {
+            String common = System.getenv().getOrDefault("MILLRACE_JAVA_OPTS", "");
+            command.addAll(List.of("env", "MILLRACE_JAVA_OPTS=" + common + " " + Options.text("variant")));
+        }
+        command.addAll(List.of(launcher.toString(), "start"));
         command.addAll(List.of("--data", place.data().toString(), "--listen", listeners(place)));
         var first = new Place(place.directory(), place.firstPort(), 0, place.brokers());
-        if (name.equals(MILLRACE)) {
-            // Loads look up each leader once, and must not meet the files of earlier ones. A baseline may not know
-            // these keys.
-            command.addAll(List.of("--set", "auto.balance.enable=false", "--set", "deleted.topic.retention.ms=0"));
-        }
+        // Loads look up each leader once, and must not meet the files of earlier ones.
+        command.addAll(List.of("--set", "auto.balance.enable=false", "--set", "deleted.topic.retention.ms=0"));
         if (place.index() > 0) {
             command.addAll(List.of("--join", "127.0.0.1:" + (tls ? first.tlsPort() : first.port())));
         }

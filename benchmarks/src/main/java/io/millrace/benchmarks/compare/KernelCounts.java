@@ -12,13 +12,12 @@ import java.util.stream.Stream;
 /**
  * Linux's counters for the brokers at one time. They depend much less on the machine than times do. A counter that the machine lacks is NaN.
  *
- * @param flushes of the whole disk
  * @param writes calls of write and its variants, but not of send
  * @param reads calls of read and its variants, but not of recv
  * @param sleepsByThread voluntary context switches, each of which ends with a wake-up
  */
-record KernelCounts(double flushes, double writes, double reads, Map<Path, Double> sleepsByThread) {
-    static KernelCounts of(List<Process> processes, double flushes) throws IOException {
+record KernelCounts(double writes, double reads, Map<Path, Double> sleepsByThread) {
+    static KernelCounts of(List<Process> processes) throws IOException {
         double writes = 0;
         double reads = 0;
         Map<Path, Double> sleeps = new HashMap<>();
@@ -32,7 +31,7 @@ record KernelCounts(double flushes, double writes, double reads, Map<Path, Doubl
             }
         }
         sleeps.values().removeIf(count -> count.isNaN());
-        return new KernelCounts(flushes, writes, reads, sleeps);
+        return new KernelCounts(writes, reads, sleeps);
     }
 
     private static double counter(Path file, String key) {
@@ -50,7 +49,6 @@ record KernelCounts(double flushes, double writes, double reads, Map<Path, Doubl
     /** Returns the growth of each counter by its name. The wake-ups of threads that have ended meanwhile are missing. */
     Map<String, Double> since(KernelCounts before) {
         Map<String, Double> growth = new LinkedHashMap<>();
-        growth.put("disk flushes", flushes - before.flushes);
         growth.put("writes", writes - before.writes);
         growth.put("reads", reads - before.reads);
         growth.put(

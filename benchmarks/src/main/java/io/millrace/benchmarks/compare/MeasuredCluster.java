@@ -16,6 +16,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.message.CreatePartitionsRequestData;
+import org.apache.kafka.common.message.CreatePartitionsRequestData.CreatePartitionsTopic;
+import org.apache.kafka.common.message.CreatePartitionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopicConfig;
@@ -33,6 +36,9 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 
 /** A cluster of Apache Kafka or of Millrace on loopback. Each topic has a replica on every broker, up to three. Used by one thread. */
 public final class MeasuredCluster implements AutoCloseable {
+    /** Both programs refuse a request that creates more than 10,000 partitions. Fewer keep each wait short. */
+    private static final int PARTITIONS_PER_REQUEST = 5_000;
+
     private final BrokerProgram program;
     private final int port;
     private final int brokers;
@@ -139,17 +145,39 @@ public final class MeasuredCluster implements AutoCloseable {
 
     /** Without settings, Millrace flushes a record before it acknowledges it, and Kafka does not. */
     public LoadTopic createTopic(int partitions, Map<String, String> settings) throws Exception {
+        int first = Math.min(partitions, PARTITIONS_PER_REQUEST);
         var topic = new CreatableTopic()
                 .setName("load" + ++topics + "x")
-                .setNumPartitions(partitions)
+                .setNumPartitions(first)
                 .setReplicationFactor((short) replicas);
         var configs = new HashMap<>(settings);
         configs.putAll(Map.of("file.delete.delay.ms", "0", "min.insync.replicas", brokers > 1 ? "2" : "1"));
         configs.forEach((key, value) ->
                 topic.configs().add(new CreatableTopicConfig().setName(key).setValue(value)));
         create(List.of(topic));
-        processes.await("the leaders of " + topic.name(), () -> isServed(describe(topic.name()), partitions));
+        awaitLeaders(topic.name(), first);
+        for (int count = first; count < partitions; ) {
+            count = Math.min(partitions, count + PARTITIONS_PER_REQUEST);
+            addPartitions(topic.name(), count);
+            awaitLeaders(topic.name(), count);
+        }
         return describe(topic.name());
+    }
+
+    private void awaitLeaders(String topic, int partitions) throws Exception {
+        processes.await("the leaders of " + topic, () -> isServed(describe(topic), partitions));
+    }
+
+    private void addPartitions(String topic, int total) throws IOException {
+        var request = new CreatePartitionsRequestData().setTimeoutMs(60_000);
+        request.topics()
+                .add(new CreatePartitionsTopic().setName(topic).setCount(total).setAssignments(null));
+        try (var connection = connect()) {
+            connection
+                    .call(request, 3, new CreatePartitionsResponseData())
+                    .results()
+                    .forEach(each -> WireConnection.requireSuccess(each.errorCode()));
+        }
     }
 
     void create(List<CreatableTopic> created) throws IOException {

@@ -19,12 +19,6 @@ import org.jspecify.annotations.Nullable;
 /** The processes of one cluster, with a directory that is deleted when they end. */
 public final class ServerProcesses implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofMinutes(2);
-    private static final double SECTOR_BYTES = 512;
-
-    /** Indexes among the counters of a block device. */
-    private static final int WRITTEN_SECTORS = 6;
-
-    private static final int FLUSHES = 15;
 
     private final Path directory;
     private final List<ProcessBuilder> commands = new ArrayList<>();
@@ -176,25 +170,12 @@ public final class ServerProcesses implements AutoCloseable {
         }
     }
 
-    /**
-     * Writes all pages back, and returns the bytes that the disk of the directory has written for all programs. NaN if it is no block device.
-     * The counters of a process would be too high, because Linux adds a whole folio of up to 2 MB for each change.
-     */
-    double diskWrittenBytes() throws IOException, InterruptedException {
-        run("sync");
-        return SECTOR_BYTES * diskCounter(WRITTEN_SECTORS);
+    DiskCounts diskCounts() throws IOException, InterruptedException {
+        return DiskCounts.of(directory);
     }
 
-    KernelCounts counts() throws IOException, InterruptedException {
-        return KernelCounts.of(running, diskCounter(FLUSHES));
-    }
-
-    private double diskCounter(int index) throws IOException, InterruptedException {
-        String device = run("stat", "--format=%Hd:%Ld", directory.toString()).strip();
-        Path counters = Path.of("/sys/dev/block", device, "stat");
-        String[] values =
-                Files.exists(counters) ? Files.readString(counters).strip().split(" +", -1) : new String[0];
-        return index < values.length ? Long.parseLong(values[index]) : Double.NaN;
+    KernelCounts counts() throws IOException {
+        return KernelCounts.of(running);
     }
 
     /** Removes the files of a topic from the page cache. */

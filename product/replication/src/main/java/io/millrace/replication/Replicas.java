@@ -50,6 +50,7 @@ public final class Replicas implements MetadataLog.ImageListener {
     private volatile ClusterImage latest = ClusterImage.EMPTY;
     private volatile long fetchVersion;
     private volatile TieredReads reads = new TieredReads();
+    private volatile Runnable onFullDirectory = () -> {};
 
     public Replicas(int brokerId, LogStore logs, TopicSettingsSource settingsSource) {
         this.brokerId = brokerId;
@@ -79,6 +80,15 @@ public final class Replicas implements MetadataLog.ImageListener {
     /** Gives the replicas access to an object store. To be called before anything uses {@link #reads}. */
     public void readWith(TieredReads tiered) {
         reads = tiered;
+    }
+
+    /** Sets what is called when a follower has records for a full log directory. It must not block. */
+    public void onFullDirectory(Runnable listener) {
+        onFullDirectory = listener;
+    }
+
+    void foundFullDirectory() {
+        onFullDirectory.run();
     }
 
     /** Null if the topic does not exist (UNKNOWN_TOPIC_OR_PARTITION). */

@@ -28,13 +28,14 @@ import io.millrace.replication.tiered.LogRestarts;
 import io.millrace.replication.tiered.RemoteCopies;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
@@ -69,18 +70,23 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private final LogComparisons comparisons;
     private final PartitionServices services = new Services();
     private final ReplicationThrottle throttle = new ReplicationThrottle();
-    /** Partitions that this broker leads and that have followers. */
-    private final Map<ReplicaId, Partition> ledPartitions = new ConcurrentHashMap<>();
+    /** The partitions for the next round of checks. Idle ones are not among them. */
+    private final Queue<Partition> checked = new ConcurrentLinkedQueue<>();
+
+    private final AtomicBoolean checksScheduled = new AtomicBoolean();
+
+    /** The start of the last complete round of checks. */
+    private volatile long lastRoundNanos;
 
     private volatile ClusterImage image = ClusterImage.EMPTY;
     private volatile Optional<RemoteCopies> remote = Optional.empty();
     private volatile boolean closed;
-    private boolean checksScheduled;
 
     public Replication(Replicas replicas, ReplicationEnvironment environment, ReplicationConfig config) {
         this.replicas = replicas;
         this.environment = environment;
         this.config = config;
+        this.lastRoundNanos = environment.nanoTime().getAsLong();
         this.lagMaxNanos = TimeUnit.MILLISECONDS.toNanos(config.lagTimeMaxMs());
         this.isrUpdates =
                 new IsrUpdates(environment, () -> new AlterPartitions(replicas.brokerId(), brokerEpoch(), List.of()));
@@ -138,10 +144,6 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
                 update(topic, delta.partitions().get(name));
             }
         }
-        if (!ledPartitions.isEmpty() && !checksScheduled) {
-            checksScheduled = true;
-            scheduleCheck();
-        }
     }
 
     private void remove(TopicImage topic) {
@@ -166,13 +168,6 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
             partition.attach(services);
         }
         boolean leads = partition != null && partition.leader() == replicas.brokerId();
-        if (partition != null
-                && leads
-                && partition.leaderAndEpoch().image().replicas().size() > 1) {
-            ledPartitions.put(id, partition);
-        } else {
-            ledPartitions.remove(id);
-        }
         if (partition != null && !leads && partition.leader() >= 0) {
             fetchers.follow(id, partition, partition.leader(), partition.leaderEpoch());
         } else {
@@ -219,7 +214,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
 
     private void checkInSync(Partition partition, long nowNanos) {
         partition.checkInSync(
-                nowNanos, id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos), image.brokers());
+                nowNanos, lastRoundNanos, id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos), image.brokers());
     }
 
     private void scheduleCheck() {
@@ -234,10 +229,15 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
             return;
         }
         long nowNanos = environment.nanoTime().getAsLong();
-        for (Partition partition : ledPartitions.values()) {
+        for (int left = checked.size(); left > 0; left--) {
+            Partition partition = checked.remove();
             partition.expireAppends(nowNanos);
             checkInSync(partition, nowNanos);
+            if (partition.continuesChecks()) {
+                checked.add(partition);
+            }
         }
+        lastRoundNanos = nowNanos;
         scheduleCheck();
     }
 
@@ -326,6 +326,19 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
                     partition.id(),
                     change.inSync().stream().map(InSyncReplica::brokerId).toList());
             isrUpdates.send(partition, change);
+        }
+
+        @Override
+        public void startChecks(Partition partition) {
+            checked.add(partition);
+            if (!checksScheduled.get() && checksScheduled.compareAndSet(false, true)) {
+                scheduleCheck();
+            }
+        }
+
+        @Override
+        public void foundFullDirectory() {
+            replicas.foundFullDirectory();
         }
 
         @Override

@@ -22,7 +22,7 @@ public final class ModelMetadata {
     private final Random random;
     private final List<Applied> applied = new ArrayList<>();
     private ClusterImage image = ClusterImage.EMPTY;
-    boolean reliable;
+    public boolean reliable;
 
     public ModelMetadata(VirtualTime time, Random random) {
         this.time = time;

@@ -30,8 +30,8 @@ final class FollowerFetchSession {
 
     private final FetchLimits limits;
     private final SequencedMap<ReplicaId, Supplier<FetchPosition>> partitions = new LinkedHashMap<>();
-    private final Set<ReplicaId> changed = new LinkedHashSet<>();
-    private final Set<ReplicaId> removed = new LinkedHashSet<>();
+    private Set<ReplicaId> changed = new LinkedHashSet<>();
+    private Set<ReplicaId> removed = new LinkedHashSet<>();
     private int sessionId = NO_SESSION;
     private int epoch = INITIAL_EPOCH;
     /** The leader has no room for a session: each request contains all partitions. */
@@ -91,8 +91,9 @@ final class FollowerFetchSession {
         if (epoch != INITIAL_EPOCH) {
             request.setForgottenTopicsData(forgottenTopics());
         }
-        changed.clear();
-        removed.clear();
+        // Clearing would take as long as the sets were at their largest.
+        changed = new LinkedHashSet<>();
+        removed = new LinkedHashSet<>();
         epoch = epoch == Integer.MAX_VALUE ? INITIAL_EPOCH + 1 : epoch + 1;
         return request;
     }

@@ -8,7 +8,7 @@ import io.millrace.replication.throttle.ReplicationThrottle;
 import io.millrace.storage.LogAppend;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -55,8 +55,8 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     private final Map<ReplicaId, FollowerPartition> partitions = new HashMap<>();
     private final FollowerFetchSession session;
 
-    /** The partitions of the last response, and those of earlier ones whose records may not be written yet. */
-    private final Set<FollowerPartition> received = new HashSet<>();
+    /** The partitions of the last response, and those of earlier ones whose records may not be written yet. Linked, because a walk over a hash table takes as long as when it had all partitions. */
+    private final Set<FollowerPartition> received = new LinkedHashSet<>();
     /** Number of the latest fetch. Responses to earlier ones are ignored. */
     private long latestFetch;
 
@@ -208,8 +208,11 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
 
     @Override
     public boolean waitsForSpace(FollowerPartition follower, ByteBuffer batches) {
-        if (!follower.log().isInFullDirectory()
-                || !FullFollowers.postpones(
+        if (!follower.log().isInFullDirectory()) {
+            return false;
+        }
+        follower.partition().foundFullDirectory();
+        if (!FullFollowers.postpones(
                         environment.metadata().image(),
                         replicaState.get().replicaId(),
                         follower.partition().id(),

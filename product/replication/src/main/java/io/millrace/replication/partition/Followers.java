@@ -180,6 +180,25 @@ final class Followers {
                 .toList();
     }
 
+    /** Whether only new records, a fetch or a new image can change the in-sync set. A follower outside it is checked at each of its fetches. */
+    boolean isAtRest(long logEndOffset) {
+        for (int i = 0; i < followers.size(); i++) {
+            if (!followers.get(i).isAtRest(logEndOffset)) {
+                return false;
+            }
+        }
+        return !isProposing() && !image.recovery().recovering();
+    }
+
+    /**
+     * Makes up for the checks that a partition at rest has missed. Otherwise the lag of its followers would count from before the rest.
+     *
+     * @param lastRoundNanos when the partitions that are not at rest were last checked
+     */
+    void wereCaughtUpAt(long lastRoundNanos, long logEndOffset) {
+        followers.forEach(follower -> follower.wasCaughtUpAt(lastRoundNanos, logEndOffset));
+    }
+
     /**
      * The in-sync set to propose to the controller; null if it stays as it is, or an earlier proposal is undecided.
      *
@@ -269,6 +288,10 @@ final class Followers {
         private long logStartOffset = NOT_FETCHED;
         private long previousHighWatermark = Long.MAX_VALUE;
         private boolean timed;
+
+        /** Whether it had all records at a fetch or a check, and no later check has found that it lacks some. */
+        private boolean hadAllRecords;
+
         private long fetchedNanos;
         private long caughtUpNanos;
         private long markOffset = NO_MARK;
@@ -325,6 +348,7 @@ final class Followers {
             fetchedNanos = nowNanos;
             if (durableOffset >= logEndOffset) {
                 caughtUpNanos = nowNanos;
+                hadAllRecords = true;
             } else if (durableOffset >= markOffset) {
                 // The mark of an idle partition is old, because fetches skip it.
                 caughtUpNanos = markNanos - caughtUpNanos > 0 ? markNanos : caughtUpNanos;
@@ -339,6 +363,17 @@ final class Followers {
                     && durableOffset < highWatermark
                     && durableOffset >= previousHighWatermark;
             previousHighWatermark = highWatermark;
+        }
+
+        boolean isAtRest(long logEndOffset) {
+            return inSync ? hadAllRecords && durableOffset >= logEndOffset : !expectedToJoin;
+        }
+
+        void wasCaughtUpAt(long lastRoundNanos, long logEndOffset) {
+            if (hadAllRecords && lastRoundNanos - caughtUpNanos > 0) {
+                caughtUpNanos = lastRoundNanos;
+            }
+            hadAllRecords = durableOffset >= logEndOffset;
         }
 
         /** The lag of a follower that has never fetched counts from the first time it is checked. */

@@ -394,8 +394,21 @@ public final class Partition {
      *
      * @param lagMaxNanos by broker id
      */
-    public void checkInSync(long nowNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers) {
-        shell.handle(new InSyncChecked(nowNanos, lagMaxNanos, brokers));
+    public void checkInSync(long nowNanos, long lastRoundNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers) {
+        shell.handle(new InSyncChecked(nowNanos, lastRoundNanos, lagMaxNanos, brokers));
+    }
+
+    /** Whether the periodic checks have to go on. If not, {@link PartitionServices#startChecks} is called when they are needed again. */
+    public boolean continuesChecks() {
+        return shell.continuesChecks();
+    }
+
+    /** To be called when this follower has records for a full log directory. */
+    public void foundFullDirectory() {
+        PartitionServices attached = shell.servicesIfAttached();
+        if (attached != null) {
+            attached.foundFullDirectory();
+        }
     }
 
     /** The controller has rejected this change for good. */

@@ -74,8 +74,13 @@ sealed interface PartitionEvent {
     /** A follower has fetched, and its log matches the leader's up to its position. May be refused. */
     record FollowerFetched(FollowerFetch fetch, long nowNanos) implements PartitionEvent {}
 
-    /** @param lagMaxNanos by broker id */
-    record InSyncChecked(long nowNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers)
+    /**
+     * The in-sync replicas are checked.
+     *
+     * @param lastRoundNanos the last periodic check before this one, which an idle partition has missed
+     * @param lagMaxNanos by broker id
+     */
+    record InSyncChecked(long nowNanos, long lastRoundNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers)
             implements PartitionEvent {}
 
     /** The controller has rejected a proposal for good. */

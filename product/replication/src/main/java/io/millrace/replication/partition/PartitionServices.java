@@ -10,6 +10,15 @@ public interface PartitionServices {
     /** Sends a change of the in-sync replicas to the controller. Calls {@link Partition#inSyncChangeRejected} if that rejects it. */
     void proposeInSync(Partition partition, InSyncChange change);
 
+    /**
+     * Calls {@link Partition#expireAppends} and {@link Partition#checkInSync} at intervals, as long as {@link Partition#continuesChecks} holds. Called
+     * under the partition's lock.
+     */
+    void startChecks(Partition partition);
+
+    /** Reports that a follower has records for a full log directory. */
+    void foundFullDirectory();
+
     /** Calls {@link Partition#checkComparison} at intervals, as long as {@link Partition#isComparing} holds. */
     void startComparison(Partition partition);
 

@@ -73,6 +73,9 @@ final class PartitionShell implements LogListener {
     private final List<Waiter> waiters = new ArrayList<>();
     private @Nullable CompletableFuture<PartitionLog> opening;
 
+    /** Whether the services check this partition at intervals. */
+    private boolean isChecked;
+
     private volatile PartitionStatus status;
     private volatile LogPosition highWatermark = HighWatermark.START;
 
@@ -140,7 +143,26 @@ final class PartitionShell implements LogListener {
                     execute(immediate);
                 }
             }
+            startChecksIfNeeded();
             return effects;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void startChecksIfNeeded() {
+        PartitionServices attached = services;
+        if (!isChecked && attached != null && machine.needsChecks()) {
+            isChecked = true;
+            attached.startChecks(partition);
+        }
+    }
+
+    boolean continuesChecks() {
+        lock.lock();
+        try {
+            isChecked = machine.needsChecks();
+            return isChecked;
         } finally {
             lock.unlock();
         }
@@ -263,7 +285,13 @@ final class PartitionShell implements LogListener {
     }
 
     void attach(PartitionServices attached) {
-        services = attached;
+        lock.lock();
+        try {
+            services = attached;
+            startChecksIfNeeded();
+        } finally {
+            lock.unlock();
+        }
         startServices();
     }
 

@@ -197,6 +197,16 @@ final class PartitionStateMachine {
         return role instanceof Elected elected ? elected.followers().followersWith(offset) : List.of();
     }
 
+    /** Whether the passing of time can change anything: an append can time out, or a follower can fall behind. False for an idle partition. */
+    boolean needsChecks() {
+        if (!(role instanceof Elected elected) || !elected.followers().hasFollowers()) {
+            return false;
+        }
+        return appends.hasUncommitted()
+                || (role instanceof Leader
+                        && !elected.followers().isAtRest(openLog().end().offset()));
+    }
+
     private LogView openLog() {
         return Objects.requireNonNull(log, "the log is not open");
     }
@@ -480,6 +490,7 @@ final class PartitionStateMachine {
             return;
         }
         Followers followers = leader.followers();
+        followers.wereCaughtUpAt(check.lastRoundNanos(), openLog().end().offset());
         long required = Math.max(offsets.committed().offset(), followers.epochStartOffset());
         List<InSyncReplica> next = followers.nextInSyncSet(
                 openLog().end().offset(), required, check.nowNanos(), check.lagMaxNanos(), check.brokers());

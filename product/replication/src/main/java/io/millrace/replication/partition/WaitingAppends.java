@@ -92,6 +92,10 @@ final class WaitingAppends {
         }
     }
 
+    boolean hasUncommitted() {
+        return !untilCommitted.isEmpty();
+    }
+
     /** Fails the appends with acks=all that have timed out. */
     void expire(long nowNanos, Errors error, List<PartitionEffect> effects) {
         untilCommitted.removeIf(append -> append.isLate(nowNanos) && effects.add(new Fail(append, error)));

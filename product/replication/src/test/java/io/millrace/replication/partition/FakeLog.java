@@ -26,6 +26,7 @@ final class FakeLog extends TestPartitionLog {
     private final TopicIdPartition partition;
     private LogConfig config;
     int fence = -1;
+    long endReads;
     private @Nullable LogListener listener;
     private LogPosition end = new LogPosition(0, 0, 0);
     private LogPosition durableEnd = end;
@@ -110,6 +111,7 @@ final class FakeLog extends TestPartitionLog {
 
     @Override
     public LogPosition end() {
+        endReads++;
         return end;
     }
 

@@ -93,6 +93,7 @@ final class Transcript {
     private int minInSync;
     private TranscriptLog log = new TranscriptLog("");
     private long nowNanos;
+    private long lastRoundNanos;
     private String describedRole = "";
     private @Nullable ApplyVerdict verdict;
     private @Nullable InSyncChange proposal;
@@ -296,7 +297,7 @@ final class Transcript {
                 line.number("durable", offset));
         boolean mayJoin = Objects.requireNonNull(brokers.get(line.number())).active();
         step(new FollowerFetched(new FollowerFetch(line.number(), BROKER_EPOCH, position, mayJoin), nowNanos));
-        step(new InSyncChecked(nowNanos, _ -> LAG_MAX_NANOS, brokers));
+        step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers));
     }
 
     private void leaderResponds(Line line) {
@@ -307,9 +308,10 @@ final class Transcript {
     }
 
     private void waitSeconds(int seconds) {
+        lastRoundNanos = nowNanos;
         nowNanos += TimeUnit.SECONDS.toNanos(seconds);
         step(new TimeoutsChecked(nowNanos));
-        step(new InSyncChecked(nowNanos, _ -> LAG_MAX_NANOS, brokers));
+        step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers));
         checkComparison();
     }
 

@@ -6,9 +6,9 @@ import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogPosition;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Consumer;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -29,22 +29,28 @@ import org.jspecify.annotations.Nullable;
  * handled. Only the latest one changes the session.
  */
 final class FetchSession {
-    private static final int PARTITION_BYTES = 260;
+    private static final int PARTITION_BYTES = 268;
 
-    /** All partitions are read at this interval, for what none reports: retention, and the replica that a consumer should prefer. */
-    static final long READ_ALL_INTERVAL_MS = 5_000;
+    /** Idle partitions are read in turn at this interval, for what none reports: retention, and the replica that a consumer should prefer. */
+    static final long REFRESH_INTERVAL_MS = 5_000;
+
+    /** The partitions that are read at each interval. A larger session takes several intervals, so that its size costs nothing. */
+    static final int REFRESHED_PARTITIONS = 50;
 
     private static final Comparator<FetchedPartition> READ_ORDER = Comparator.comparingLong(each -> each.order);
 
     private final int id;
     private final boolean usesTopicIds;
     private final long createdMs;
-    private final Map<FetchedPartition.Key, FetchedPartition> partitions = new HashMap<>();
+
+    /** In the order in which they are refreshed. */
+    private final SequencedMap<FetchedPartition.Key, FetchedPartition> partitions = new LinkedHashMap<>();
+
     private final PartitionChanges changes = new PartitionChanges();
     private final List<FetchedPartition> due = new ArrayList<>();
     private long nextOrder;
     private @Nullable Conditions conditions;
-    private long readAllMs;
+    private long refreshedMs;
     private boolean closed;
     private int epoch = 1;
     private volatile long lastUsedMs;
@@ -188,14 +194,25 @@ final class FetchSession {
             return List.of();
         }
         changes.drain(this::makeDue);
-        if (!present.equals(conditions) || nowMs - readAllMs >= READ_ALL_INTERVAL_MS) {
+        if (!present.equals(conditions)) {
             conditions = present;
-            readAllMs = nowMs;
+            refreshedMs = nowMs;
             partitions.values().forEach(this::makeDue);
+        } else if (nowMs - refreshedMs >= REFRESH_INTERVAL_MS) {
+            refreshedMs = nowMs;
+            refreshNext();
         }
         due.removeIf(partition -> !partition.isDue);
         due.sort(READ_ORDER);
         return new ArrayList<>(due);
+    }
+
+    private void refreshNext() {
+        for (int left = Math.min(REFRESHED_PARTITIONS, partitions.size()); left > 0; left--) {
+            FetchedPartition next = partitions.firstEntry().getValue();
+            partitions.putLast(next.key(), next);
+            makeDue(next);
+        }
     }
 
     /** See {@link FetchContext#watch}. */

@@ -15,6 +15,7 @@ import io.millrace.replication.partition.FetchIsolation;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogSlice;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -75,9 +76,29 @@ class IncrementalFetchTest {
     void readsAllPartitionsNowAndThenAndAfterAChangeOfTheMetadata() {
         read(next(), 0, 1);
 
-        assertThat(read(next(), FetchSession.READ_ALL_INTERVAL_MS - 1, 1)).isEmpty();
-        assertThat(read(next(), FetchSession.READ_ALL_INTERVAL_MS, 1)).hasSize(PARTITIONS);
-        assertThat(read(next(), FetchSession.READ_ALL_INTERVAL_MS, 2)).hasSize(PARTITIONS);
+        assertThat(read(next(), FetchSession.REFRESH_INTERVAL_MS - 1, 1)).isEmpty();
+        assertThat(read(next(), FetchSession.REFRESH_INTERVAL_MS, 1)).hasSize(PARTITIONS);
+        assertThat(read(next(), FetchSession.REFRESH_INTERVAL_MS, 2)).hasSize(PARTITIONS);
+    }
+
+    @Test
+    void readsTheIdlePartitionsOfALargeSessionInTurn() {
+        int size = 40 * FetchSession.REFRESHED_PARTITIONS;
+        FetchRequestData more = next();
+        for (int partition = PARTITIONS; partition < size; partition++) {
+            FetchRequests.add(more, "t", partition, 0);
+        }
+        assertThat(read(more, 0, 1)).hasSize(size);
+        read(next(), 0, 1);
+        List<Integer> refreshed = new ArrayList<>();
+
+        for (int turn = 1; turn <= 40; turn++) {
+            List<Integer> read = read(next(), turn * FetchSession.REFRESH_INTERVAL_MS, 1);
+            assertThat(read).hasSize(FetchSession.REFRESHED_PARTITIONS);
+            refreshed.addAll(read);
+        }
+
+        assertThat(refreshed).doesNotHaveDuplicates();
     }
 
     @Test

@@ -23,8 +23,8 @@ public final class LoadReporter {
     private final Function<byte[], CompletableFuture<byte[]>> controller;
     private final Executor blocking;
 
-    /** Completes with whether the controller has accepted the last report. */
-    private CompletableFuture<Boolean> accepted = CompletableFuture.completedFuture(false);
+    /** Completes with the pause after the last report, which is short if the controller has not accepted it. */
+    private CompletableFuture<Long> pauseNanos = CompletableFuture.completedFuture(RETRY_NANOS);
 
     private Optional<String> lastController = Optional.empty();
     private long lastSentNanos;
@@ -49,22 +49,29 @@ public final class LoadReporter {
             lastController = activeController;
             return;
         }
-        if (image.featureLevel() < FeatureLevel.SELF_REPAIR || !accepted.isDone()) {
+        if (image.featureLevel() < FeatureLevel.SELF_REPAIR || !pauseNanos.isDone()) {
             return;
         }
-        long pauseNanos = accepted.resultNow() ? LoadReports.INTERVAL_NANOS : RETRY_NANOS;
-        if (activeController.equals(lastController) && nowNanos - lastSentNanos < pauseNanos) {
+        if (activeController.equals(lastController) && nowNanos - lastSentNanos < pauseNanos.resultNow()) {
             return;
         }
         lastController = activeController;
         lastSentNanos = nowNanos;
-        accepted = CompletableFuture.supplyAsync(() -> ControllerRequestCodec.loadReport(measure(image)), blocking)
-                .thenCompose(controller)
-                .thenApply(response -> ControllerRequestCodec.loadReportResponse(response) == Errors.NONE)
+        pauseNanos = CompletableFuture.supplyAsync(() -> send(measure(image)), blocking)
+                .thenCompose(Function.identity())
                 .exceptionally(failure -> {
                     LOG.debug("A load report has failed and will be repeated", failure);
-                    return false;
+                    return RETRY_NANOS;
                 });
+    }
+
+    private CompletableFuture<Long> send(LoadReport report) {
+        long intervalNanos = LoadReports.intervalAfter(report);
+        return controller
+                .apply(ControllerRequestCodec.loadReport(report))
+                .thenApply(response -> ControllerRequestCodec.loadReportResponse(response) == Errors.NONE
+                        ? intervalNanos
+                        : RETRY_NANOS);
     }
 
     private LoadReport measure(ClusterImage image) {

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,8 +30,9 @@ class LoadReporterTest {
     private static final PartitionId PARTITION = new PartitionId(new Uuid(1, 1), 0);
 
     private final List<CompletableFuture<byte[]>> requests = new ArrayList<>();
+    private LoadReport report = new LoadReport(0, 0, 0, List.of(), Map.of());
     private final LoadReporter reporter = new LoadReporter(
-            _ -> new LoadReport(0, 0, 0, List.of(), Map.of()),
+            _ -> report,
             _ -> {
                 requests.add(new CompletableFuture<>());
                 return requests.getLast();
@@ -61,6 +63,29 @@ class LoadReporterTest {
         requests.getLast().complete(ACCEPTED);
         assertThat(tick(level, 30, "a")).isEqualTo(3);
         assertThat(tick(level, 30, "b")).isEqualTo(4);
+    }
+
+    @Test
+    void reportsThousandsOfReplicasMoreRarelyUnlessSpaceIsScarce() {
+        assertThat(reportsInTwoMinutes(0, 100, 90)).isEqualTo(12);
+        assertThat(reportsInTwoMinutes(120, 4_000, 90)).isEqualTo(6);
+        assertThat(reportsInTwoMinutes(240, 20_000, 90)).isEqualTo(4);
+        assertThat(reportsInTwoMinutes(360, 20_000, 30)).isEqualTo(12);
+    }
+
+    private int reportsInTwoMinutes(long fromSeconds, int replicas, int freePercent) {
+        Map<PartitionId, Replica> loads = new HashMap<>();
+        for (int index = 0; index < replicas; index++) {
+            loads.put(new PartitionId(PARTITION.topicId(), index), new Replica(0, 1, 0, 0));
+        }
+        report = new LoadReport(
+                0, 0, 0, List.of(new LoadReport.Directory(Uuid.ONE_UUID, 100, freePercent, false)), loads);
+        int before = requests.size();
+        for (long seconds = fromSeconds; seconds < fromSeconds + 120; seconds++) {
+            tick(FeatureLevel.SELF_REPAIR, seconds, "a");
+            requests.getLast().complete(ACCEPTED);
+        }
+        return requests.size() - before;
     }
 
     @Test

@@ -32,6 +32,12 @@ final class AutoBalancer {
     /** Uneven traffic has to last this long. It also suffices for the files of moved replicas to be deleted, and for the next load reports. */
     private static final long SETTLE_NANOS = TimeUnit.MINUTES.toNanos(3);
 
+    /** A plan takes time for each replica. If it has found nothing, the next one for the same image waits this long for each. */
+    private static final long REST_NANOS_PER_REPLICA = TimeUnit.MILLISECONDS.toNanos(10);
+
+    /** Traffic is averaged over as much. */
+    private static final long MAX_REST_NANOS = TimeUnit.MINUTES.toNanos(5);
+
     private final LeaderRamp ramp;
     private final long periodNanos;
     private final Set<Goal> goals = EnumSet.allOf(Goal.class);
@@ -45,6 +51,8 @@ final class AutoBalancer {
     private long seenVersion = -1;
     private long nextStep;
     private long nextPlan;
+    private long restsUntil;
+    private long plans;
 
     /** One run of a broker that is active. */
     private record Run(int brokerId, long epoch, boolean acceptsReplicas) {}
@@ -70,6 +78,7 @@ final class AutoBalancer {
         }
         nextStep = now;
         nextPlan = now;
+        restsUntil = now;
     }
 
     /** Whether {@link #next} may have something to do. Takes constant time. */
@@ -84,6 +93,13 @@ final class AutoBalancer {
      */
     Optional<MoveReplicas> next(ClusterImage image, boolean enabled, Optional<ClusterLoad> load, long now) {
         nextStep = now + periodNanos / STEPS_PER_PERIOD;
+        if (image.version() == seenVersion
+                && now - restsUntil < 0
+                && load.filter(ClusterLoad::hasFillingDisk).isEmpty()) {
+            nextPlan = now + periodNanos;
+            return Optional.empty();
+        }
+        restsUntil = now;
         seenVersion = image.version();
         Health health = enabled && image.moves().runningRequests().isEmpty() ? health(image) : Health.BUSY;
         if (isDisturbed(image, health)) {
@@ -153,13 +169,29 @@ final class AutoBalancer {
 
     /** Moves for filling disks replace a plan in progress, and are a plan of their own, because they change what the others should do. */
     private void plan(ClusterImage image, ClusterLoad load, boolean isAtRest, long now) {
+        plans++;
         List<Move> forDisks = load.hasFillingDisk() ? moves(image, load, EnumSet.of(Goal.DISK)) : List.of();
         if (!forDisks.isEmpty()) {
             queue = new BalanceQueue(forDisks);
             isShedding = true;
         } else if (isAtRest) {
             queue = new BalanceQueue(withoutBriefTraffic(image, load, now));
+            if (queue.isEmpty() && trafficUnevenSince.isEmpty()) {
+                restsUntil = now + restNanos(image);
+            }
         }
+    }
+
+    private static long restNanos(ClusterImage image) {
+        long replicas = image.replicas().loads().values().stream()
+                .mapToLong(load -> load.replicas())
+                .sum();
+        return Math.min(MAX_REST_NANOS, replicas * REST_NANOS_PER_REPLICA);
+    }
+
+    /** For tests. */
+    long plans() {
+        return plans;
     }
 
     private List<Move> withoutBriefTraffic(ClusterImage image, ClusterLoad load, long now) {

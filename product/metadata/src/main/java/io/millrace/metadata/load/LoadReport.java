@@ -34,7 +34,12 @@ public record LoadReport(
      * @param fileSystem equal for directories on the same file system, also those of different brokers
      * @param cordoned whether the directory gets no new replicas
      */
-    public record Directory(Uuid fileSystem, long totalBytes, long usableBytes, boolean cordoned) {}
+    public record Directory(Uuid fileSystem, long totalBytes, long usableBytes, boolean cordoned) {
+        /** Whether less than a third is free. */
+        boolean isScarce() {
+            return usableBytes < totalBytes / 3;
+        }
+    }
 
     public record PartitionId(Uuid topicId, int partition) {}
 

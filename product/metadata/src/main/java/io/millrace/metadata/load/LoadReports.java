@@ -12,14 +12,26 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Keeps the latest load report of each broker on the active controller. Times are nanoseconds of a monotonic clock. Thread-safe. */
 public final class LoadReports {
-    /** Time between two reports of a broker. */
+    /** Time between two reports of a broker, unless it has thousands of replicas. */
     public static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private static final long MAX_AGE_NANOS = 6 * INTERVAL_NANOS;
 
+    /** Leaves time to repeat a report before the last one is too old. */
+    private static final long MAX_INTERVAL_NANOS = MAX_AGE_NANOS / 2;
+
+    private static final long INTERVAL_NANOS_PER_REPLICA = TimeUnit.MILLISECONDS.toNanos(5);
+
     private final Map<Integer, Received> latest = new ConcurrentHashMap<>();
 
     private record Received(LoadReport report, long nanos) {}
+
+    /** Returns the time until the report after this one. A long report costs more, and is sent more rarely unless space is scarce. */
+    public static long intervalAfter(LoadReport report) {
+        return report.directories().stream().anyMatch(LoadReport.Directory::isScarce)
+                ? INTERVAL_NANOS
+                : Math.clamp(report.replicas().size() * INTERVAL_NANOS_PER_REPLICA, INTERVAL_NANOS, MAX_INTERVAL_NANOS);
+    }
 
     /** Stores a report, unless it comes from an earlier run of the broker. */
     public Errors add(LoadReport report, ClusterImage image, long now) {

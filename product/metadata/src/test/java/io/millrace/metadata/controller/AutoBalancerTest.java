@@ -308,6 +308,31 @@ class AutoBalancerTest {
     }
 
     @Test
+    void plansRarelyForThousandsOfBalancedPartitionsUntilTheImageChangesOrADiskFills() {
+        run(600);
+        assertThat(plansWithin(600)).isEqualTo(600 / PERIOD);
+        List<List<Integer>> balanced = IntStream.range(0, 9_900)
+                .mapToObj(index -> List.of(index % 3, (index + 1) % 3, (index + 2) % 3))
+                .toList();
+
+        apply(new CreateTopic("wide", new Uuid(3, 3), balanced, Map.of()));
+        assertThat(plansWithin(600)).isEqualTo(2);
+        assertThat(plansWithin(PERIOD)).isEqualTo(1);
+
+        apply(new CreateTopic("more", new Uuid(4, 4), balanced.subList(0, 3), Map.of()));
+        assertThat(plansWithin(PERIOD)).isEqualTo(1);
+
+        usableGibOfBroker = id -> id == 1 ? 13 : 90;
+        assertThat(plansWithin(PERIOD)).isEqualTo(1);
+    }
+
+    private long plansWithin(int seconds) {
+        long before = balancer.plans();
+        assertThat(run(seconds)).isZero();
+        return balancer.plans() - before;
+    }
+
+    @Test
     void startsNoPlannedCopyWhoseTargetHasRunOutOfSpace() {
         run(60);
         start(3);

@@ -52,6 +52,7 @@ final class LocalLogDirs implements LogDirStatus {
     private final Replicas replicas;
     private final ReplicaLoadMeter load;
     private final Set<Path> failed = ConcurrentHashMap.newKeySet();
+    private volatile Runnable onFault = () -> {};
 
     private LocalLogDirs(BrokerConfig config, MetadataLog metadata, LogDirIds ids, LogStore logs, Replicas replicas) {
         this.config = config;
@@ -115,6 +116,7 @@ final class LocalLogDirs implements LogDirStatus {
         logs.onOffline(path -> {
             failed.add(path);
             load.directoryFailed();
+            onFault.run();
             if (path.equals(first)) {
                 onBrokerFailure.accept("the data directory " + path + ", which holds the metadata, has failed");
             } else if (logs.directories().stream().noneMatch(LogStore.Directory::online)) {
@@ -230,6 +232,12 @@ final class LocalLogDirs implements LogDirStatus {
     @Override
     public boolean isAnyFull() {
         return logs.hasFullDirectory();
+    }
+
+    @Override
+    public void onFault(Runnable listener) {
+        onFault = listener;
+        replicas.onFullDirectory(listener);
     }
 
     @Override

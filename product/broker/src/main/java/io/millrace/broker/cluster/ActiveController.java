@@ -92,6 +92,11 @@ final class ActiveController {
         voters.tick(image, nowNanos, currentTerm.isPresent() && !termChanged);
     }
 
+    /** See {@link ControllerTasks#restNanos}. */
+    long restNanos() {
+        return stepDown == null ? tasks.restNanos() : 0;
+    }
+
     /**
      * The quorum runs on the connections that its leader opens, and heartbeats on those that the brokers open. A controller that nobody can
      * connect to would stay the leader, and fence all other brokers.

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the heartbeats of this broker to the active controller, and with them its requests to be unfenced, to be fenced
- * and to shut down. A timer calls {@link #tick} more often than heartbeats are sent, so that requests go out without
+ * and to shut down. A timer calls {@link #tick} when a heartbeat is due, and often while a request is open, so that it goes out without
  * delay. The other methods are safe for any thread.
  */
 final class BrokerHeartbeats {
@@ -34,6 +34,7 @@ final class BrokerHeartbeats {
     private final int brokerId;
     private final MetadataLog metadata;
     private final Function<byte[], CompletableFuture<byte[]>> controller;
+    private final Runnable wakeTimer;
     private final long intervalNanos;
     private final long sessionNanos;
 
@@ -52,19 +53,25 @@ final class BrokerHeartbeats {
     private volatile long lastHeartbeatNanos;
 
     private volatile long lastResponseNanos;
+    private long lastSentNanos;
     private long reportedVersion;
     private Optional<String> lastController = Optional.empty();
 
-    /** @param controller sends a request to the active controller */
+    /**
+     * @param controller sends a request to the active controller
+     * @param wakeTimer called when a heartbeat is due earlier than {@link #restNanos} has said
+     */
     BrokerHeartbeats(
             int brokerId,
             MetadataLog metadata,
             Function<byte[], CompletableFuture<byte[]>> controller,
+            Runnable wakeTimer,
             long intervalNanos,
             long sessionNanos) {
         this.brokerId = brokerId;
         this.metadata = metadata;
         this.controller = controller;
+        this.wakeTimer = wakeTimer;
         this.intervalNanos = intervalNanos;
         this.sessionNanos = sessionNanos;
         lastHeartbeatNanos = System.nanoTime() - intervalNanos;
@@ -79,6 +86,7 @@ final class BrokerHeartbeats {
     CompletableFuture<Void> serve(Uuid registered) {
         incarnation = registered;
         serving = true;
+        wakeTimer.run();
         return unfenced.copy();
     }
 
@@ -91,6 +99,7 @@ final class BrokerHeartbeats {
     void logDirsFailed(List<Uuid> ids) {
         failedLogDirs = ids;
         sendSoon(System.nanoTime());
+        wakeTimer.run();
     }
 
     /** Asks the controller to fence this broker, or no longer to do so. */
@@ -109,6 +118,7 @@ final class BrokerHeartbeats {
     /** Requests a controlled shutdown. Completes when other brokers lead all partitions of this one. */
     CompletableFuture<Void> requestShutdown() {
         wantShutdown = true;
+        wakeTimer.run();
         return shutdownAllowed.copy();
     }
 
@@ -140,6 +150,14 @@ final class BrokerHeartbeats {
         }
     }
 
+    /** Returns the time until the next heartbeat is due, or 0 while this broker waits for the controller. Called after {@link #tick}. */
+    long restNanos(long nowNanos) {
+        if (!unfenced.isDone() || fenced || wantFence || wantShutdown || silentNanos(nowNanos) > sessionNanos) {
+            return 0;
+        }
+        return Math.max(0, (inFlight ? lastSentNanos : lastHeartbeatNanos) + intervalNanos - nowNanos);
+    }
+
     private void sendSoon(long nowNanos) {
         lastHeartbeatNanos = nowNanos - intervalNanos;
     }
@@ -163,6 +181,7 @@ final class BrokerHeartbeats {
             return;
         }
         inFlight = true;
+        lastSentNanos = nowNanos;
         Heartbeat heartbeat = new Heartbeat(
                 brokerId, self.epoch(), image.version(), wantFence, wantShutdown, failedLogDirs, latencyNanos);
         var _ = controller
@@ -175,6 +194,7 @@ final class BrokerHeartbeats {
         if (response == null || response.error() != Errors.NONE) {
             LOG.debug("A heartbeat failed: {}", response == null ? failure : response.error());
             lastHeartbeatNanos = sentNanos - intervalNanos + Math.min(intervalNanos, RETRY_NANOS);
+            wakeTimer.run();
         } else {
             lastHeartbeatNanos = sentNanos;
             lastResponseNanos = System.nanoTime();

@@ -2,6 +2,7 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.load.FullDiskReporter;
 import io.millrace.broker.load.LoadReporter;
+import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.MetadataLog;
@@ -14,7 +15,10 @@ import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.system.BlockingPool;
+import io.millrace.system.RestingTimer;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -24,10 +28,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
-/** Runs the periodic tasks of a cluster member on one thread of its own, which they do not block. */
+/**
+ * Runs the periodic tasks of a cluster member on one thread of its own, which they do not block. They run every 50 ms, but only once a second while
+ * nothing happens. Each sign of a failure wakes the timer, and it does not rest beyond the end of a timeout.
+ */
 final class ClusterTasks implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterTasks.class);
-    private static final long TICK_MS = 50;
+    private static final Duration TICK = Duration.ofMillis(50);
 
     private final int brokerId;
     private final long sessionNanos;
@@ -40,6 +47,7 @@ final class ClusterTasks implements AutoCloseable {
     private final ControllerTransfer transfer;
     private final MaintenanceHandover handover;
     private final ScheduledThreadPoolExecutor timer;
+    private final RestingTimer ticks;
     /** Measures the load and plans the balancing, which would delay heartbeats. */
     private final BlockingPool background = new BlockingPool("cluster-load", 2);
     /** Null until this broker serves. */
@@ -74,11 +82,14 @@ final class ClusterTasks implements AutoCloseable {
         balancing = new BalanceTask(metadata, tasks, background);
         transfer = ControllerTransfer.of(brokerId, quorum.membership());
         handover = new MaintenanceHandover(brokerId, transfer);
-        heartbeats = new BrokerHeartbeats(brokerId, metadata, quorum::sendToController, heartbeatNanos, sessionNanos);
-        clocks = new ClockExchange(brokerId, metadata.clock(), quorum::sendToController);
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("cluster").daemon().factory());
-        var _ = timer.scheduleWithFixedDelay(this::tick, 0, TICK_MS, TimeUnit.MILLISECONDS);
+        ticks = new RestingTimer(timer, TICK, this::tick);
+        heartbeats = new BrokerHeartbeats(
+                brokerId, metadata, quorum::sendToController, ticks::wake, heartbeatNanos, sessionNanos);
+        clocks = new ClockExchange(brokerId, metadata.clock(), quorum::sendToController);
+        quorum.onEvent(ticks::wake);
+        ticks.start();
     }
 
     ClockExchange clocks() {
@@ -100,6 +111,7 @@ final class ClusterTasks implements AutoCloseable {
                 new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, clients::refuseClients),
                 new LoadReporter(status::load, quorum::sendToController, background),
                 new FullDiskReporter(brokerId, status::isAnyFull, metadata::submit, System.nanoTime()));
+        status.onFault(ticks::wake);
     }
 
     private void stopWatching() {
@@ -109,7 +121,8 @@ final class ClusterTasks implements AutoCloseable {
         }
     }
 
-    private void tick() {
+    /** See {@link RestingTimer.Task}. */
+    private long tick() {
         try {
             long now = System.nanoTime();
             ClusterImage image = metadata.image();
@@ -125,19 +138,38 @@ final class ClusterTasks implements AutoCloseable {
             controller.tick(image, now);
             handover.tick(image, now);
             @Nullable ProduceLatency meter = latency;
-            heartbeats.tick(now, quorum.membership().leader(), meter == null ? 0 : meter.tick(now));
-            clocks.tick(now, quorum.membership().leader());
+            long latencyNanos = meter == null ? 0 : meter.tick(now);
+            Optional<String> leader = quorum.membership().leader();
+            heartbeats.tick(now, leader, latencyNanos);
+            clocks.tick(now, leader);
             balancing.tick(now);
             if (watch != null) {
                 watch.failed.tick(metadata.image());
                 watch.full.tick(metadata.image(), now);
-                watch.load.tick(image, now, quorum.membership().leader());
+                watch.load.tick(image, now, leader);
             }
+            boolean isQuiet = leader.isPresent() && latencyNanos == 0 && areAllActive(image);
+            return watch != null && isQuiet ? restNanos(watch, now) : 0;
         } catch (IOException | RuntimeException e) {
             LOG.atLevel(timer.isShutdown() ? Level.DEBUG : Level.WARN)
                     .setCause(e)
                     .log("A periodic cluster task has failed and will be repeated");
+            return 0;
         }
+    }
+
+    private static boolean areAllActive(ClusterImage image) {
+        for (BrokerRegistration broker : image.brokers().values()) {
+            if (!broker.active()) {
+                return false;
+            }
+        }
+        return image.brokers().size() == image.members().size();
+    }
+
+    private long restNanos(LogDirWatch watch, long nowNanos) {
+        return Math.min(
+                Math.min(heartbeats.restNanos(nowNanos), watch.probe.nanosUntilStalled()), controller.restNanos());
     }
 
     private void watchController(long nowNanos) {

@@ -48,6 +48,12 @@ final class DiskProbe implements AutoCloseable {
         return since.isPresent() && System.nanoTime() - since.getAsLong() >= writeNanosMax;
     }
 
+    /** Returns the time before which the disks cannot count as stalled. Safe for any thread. */
+    long nanosUntilStalled() {
+        OptionalLong since = writingSince;
+        return since.isEmpty() ? writeNanosMax : Math.max(0, writeNanosMax - (System.nanoTime() - since.getAsLong()));
+    }
+
     private void run() {
         while (!closed) {
             for (Path directory : logDirs.directories()) {

@@ -23,6 +23,9 @@ public interface LogDirStatus {
         return false;
     }
 
+    /** Sets what is called when a directory has failed, or a follower has found its directory full. Without it, that is noticed within a second. */
+    default void onFault(Runnable listener) {}
+
     /** Whether this broker's replica of a partition is in a failed directory. */
     boolean isOffline(String topic, int partition);
 

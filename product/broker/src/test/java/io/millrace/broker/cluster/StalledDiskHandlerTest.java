@@ -20,7 +20,7 @@ class StalledDiskHandlerTest {
 
     private final StalledDiskHandler handler = new StalledDiskHandler(
             () -> stalled,
-            new BrokerHeartbeats(0, new StalledMetadataLog(), question -> new CompletableFuture<>(), 1, 0),
+            new BrokerHeartbeats(0, new StalledMetadataLog(), question -> new CompletableFuture<>(), () -> {}, 1, 0),
             new TestTransfer(),
             new StalledMetadataLog(),
             refusals::add);

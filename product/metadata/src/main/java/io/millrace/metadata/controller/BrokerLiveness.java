@@ -228,6 +228,25 @@ public final class BrokerLiveness {
         return overdue;
     }
 
+    /**
+     * Returns the time for which no broker can become {@linkplain #overdue overdue}, and no session can expire unless connections are refused. It is so
+     * short that the pause until the next check is not taken for a suspension.
+     */
+    public long nanosUntilOverdue(ClusterImage image, long now) {
+        long nanos = sessionNanos / 8;
+        for (BrokerRegistration broker : image.brokers().values()) {
+            if (broker.fenced()) {
+                continue;
+            }
+            @Nullable Session session = sessions.get(broker.id());
+            if (session == null || session.epoch() != broker.epoch() || refusedSince.containsKey(broker.id())) {
+                return 0;
+            }
+            nanos = Math.min(nanos, session.lastHeartbeat() + sessionNanos / 2 - now);
+        }
+        return Math.max(0, nanos);
+    }
+
     /** Gives these brokers a full session, because the controller may be the one that cannot be reached. */
     public void extendSessions(Set<Integer> brokers, long now) {
         brokers.forEach(id ->

@@ -156,6 +156,21 @@ public final class ControllerTasks {
         }
     }
 
+    /** Returns how long the next {@link #tick} may wait, unless the image changes or a connection ends. */
+    public long restNanos() {
+        lock.lock();
+        try {
+            if (!active) {
+                return Long.MAX_VALUE;
+            }
+            long now = nanoTime.getAsLong();
+            boolean isElecting = settings.electPreferred() && now - nextElection >= 0;
+            return isElecting || isReassignmentPending ? 0 : liveness.nanosUntilOverdue(log.image(), now);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /** See {@link BrokerLiveness#extendSessions}. */
     public void extendSessions(Set<Integer> brokers) {
         withLock(() -> liveness.extendSessions(brokers, nanoTime.getAsLong()));

@@ -14,9 +14,12 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
     private final Supplier<QuorumRole> role;
     private final MetadataFeed feed;
     private final ControllerRequestHandler controller;
+    private final Runnable onEvent;
     private final ExecutorService threads = new BlockingPool("peer-request", BlockingPool.MANY_TASKS);
 
-    PeerRequestHandler(Supplier<QuorumRole> role, MetadataFeed feed, ControllerRequestHandler controller) {
+    /** @param onEvent called for each request that an idle cluster does not send */
+    PeerRequestHandler(Supplier<QuorumRole> role, MetadataFeed feed, ControllerRequestHandler controller, Runnable onEvent) {
+        this.onEvent = onEvent;
         this.role = role;
         this.feed = feed;
         this.controller = controller;
@@ -25,6 +28,9 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
     @Override
     public CompletableFuture<byte[]> handle(String from, byte kind, byte[] body) {
         PeerRequestType type = PeerRequestType.of(kind);
+        if (type != PeerRequestType.APPEND_ENTRIES && type != PeerRequestType.CONTROLLER && type != PeerRequestType.FETCH) {
+            onEvent.run();
+        }
         return switch (type) {
             case SUBMIT, CONTROLLER, FETCH, ANNOUNCE -> handle(from, type, body);
             default -> handleInPool(from, type, body);

@@ -56,12 +56,16 @@ final class QuorumPeer implements Closeable {
     private volatile ControllerRequestHandler controller =
             request -> CompletableFuture.failedFuture(new IOException("This broker is still starting"));
 
-    /** @param applied the newest state that the listener has received */
+    /**
+     * @param applied the newest state that the listener has received
+     * @param onEvent called when a connection has ended, or a peer has sent a request that an idle cluster does not have
+     */
     QuorumPeer(
             RatisSettings settings,
             Supplier<AppliedState> applied,
             AppliedStateListener listener,
-            DurableFileNames.Flusher flusher) {
+            DurableFileNames.Flusher flusher,
+            Runnable onEvent) {
         self = settings.self();
         group = RaftNode.group(settings.identity().clusterId());
         timeout = settings.timing().call();
@@ -70,7 +74,8 @@ final class QuorumPeer implements Closeable {
         network = new PeerNetwork(
                 settings.peers(),
                 new ConfirmedPositions(this::role, applied, listener),
-                new PeerRequestHandler(this::role, feed, request -> controller.handle(request)));
+                new PeerRequestHandler(this::role, feed, request -> controller.handle(request), onEvent));
+        network.onDisconnect(onEvent);
         role = new QuorumRole(settings, network, applied, listener, flusher);
 
         absence = new ControllerAbsence(peer -> peer.equals(self) || network.isConnected(peer));
@@ -131,7 +136,8 @@ final class QuorumPeer implements Closeable {
         return group;
     }
 
-    void tick(long nowNanos) {
+    /** Returns whether the quorum is at rest, so that the next call may wait for an event. */
+    boolean tick(long nowNanos) {
         QuorumView view = view();
         role.tick(view);
         role.raft().ifPresent(node -> node.tick(nowNanos));
@@ -142,6 +148,21 @@ final class QuorumPeer implements Closeable {
             feed.tick(brokers.keySet(), role.leader(), nowNanos);
             leading().ifPresentOrElse(leader -> observers.tick(brokers, leader), observers::reset);
         }
+        return isAtRest(view);
+    }
+
+    /** The fetches of observers end by this timer, and the leader looks after each broker that is no voter. */
+    private boolean isAtRest(QuorumView view) {
+        AppliedState state = applied.get();
+        boolean hasController = view.leader().isPresent() && state.term() >= view.term() && !view.changing();
+        boolean leadsOthersThanVoters = view.isLedBy(self)
+                && state.image().members().size()
+                        != view.members().stream().filter(QuorumMember::isVoter).count();
+        return hasController
+                && !leadsOthersThanVoters
+                && !feed.hasWaitingFetches()
+                && !role.timeouts().areRequestsSlow()
+                && role.raft().filter(RaftNode::sendsOwnHeartbeats).isEmpty();
     }
 
     /** Tells followers and observers of an entry that has been applied here. */

@@ -326,9 +326,12 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     }
 
     /** Ratis sends heartbeats at half of its own election timeout, which is too rare for followers with a shorter one. */
+    boolean sendsOwnHeartbeats() {
+        return !timing.electionMin().equals(toleratedSilence);
+    }
+
     private void sendHeartbeats(long nowNanos) {
-        if (!timing.electionMin().equals(toleratedSilence)
-                && nowNanos - heartbeatAtNanos > toleratedSilence.toNanos() / 3) {
+        if (sendsOwnHeartbeats() && nowNanos - heartbeatAtNanos > toleratedSilence.toNanos() / 3) {
             heartbeatAtNanos = nowNanos;
             appenders.announceCommit();
         }

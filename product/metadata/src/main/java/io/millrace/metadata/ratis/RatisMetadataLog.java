@@ -14,12 +14,13 @@ import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumEntry;
 import io.millrace.metadata.ratis.state.QuorumLogState.Outcome;
+import io.millrace.system.RestingTimer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -34,7 +35,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RatisMetadataLog implements MetadataLog {
     private static final Logger LOG = LoggerFactory.getLogger(RatisMetadataLog.class);
-    private static final long TICK_MS = 100;
+    private static final Duration TICK = Duration.ofMillis(100);
 
     private final RatisSettings settings;
     private final ImagePublisher publisher = new ImagePublisher(ClusterImage.EMPTY);
@@ -47,6 +48,8 @@ public final class RatisMetadataLog implements MetadataLog {
     private final PendingCommands pending;
     private final HeartbeatEntries heartbeats;
     private final QuorumMembership membership;
+    private final RestingTimer ticks;
+    private volatile Runnable onEvent = () -> {};
 
     private RatisMetadataLog(RatisSettings settings, FileChannel lock, DurableFileNames.Flusher flusher) {
         this.settings = settings;
@@ -54,7 +57,8 @@ public final class RatisMetadataLog implements MetadataLog {
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("metadata-raft-timer").daemon().factory());
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
-        node = new QuorumPeer(settings, () -> newest.applied, newest, flusher);
+        ticks = new RestingTimer(timer, TICK, this::tick);
+        node = new QuorumPeer(settings, () -> newest.applied, newest, flusher, this::wake);
         pending = new PendingCommands(settings, node::submit, timer);
         heartbeats = new HeartbeatEntries(node, settings.timing().heartbeat());
         membership = new QuorumMembership(node, settings);
@@ -79,7 +83,7 @@ public final class RatisMetadataLog implements MetadataLog {
             throw e;
         }
         log.pending.start();
-        var _ = log.timer.scheduleWithFixedDelay(log::tick, TICK_MS, TICK_MS, TimeUnit.MILLISECONDS);
+        log.ticks.start();
         return log;
     }
 
@@ -110,12 +114,14 @@ public final class RatisMetadataLog implements MetadataLog {
             return CompletableFuture.failedFuture(new InvalidRequestException("A metadata change of " + bytes.length
                     + " bytes exceeds the maximum of " + RatisProperties.MAX_COMMAND_BYTES + " bytes"));
         }
+        ticks.wake();
         return pending.submit(ByteBuffer.wrap(bytes), term);
     }
 
     /** {@inheritDoc} Appends an empty entry, and completes when it is applied here. */
     @Override
     public CompletableFuture<ClusterImage> latest() {
+        ticks.wake();
         return pending.submit(ByteBuffer.allocate(0), QuorumEntry.ANY_TERM).thenApply(Applied::image);
     }
 
@@ -130,6 +136,19 @@ public final class RatisMetadataLog implements MetadataLog {
     /** Sets the handler of {@link #sendToController} for the time when this broker is the controller. */
     public void setControllerRequestHandler(ControllerRequestHandler handler) {
         node.setControllerRequestHandler(handler);
+    }
+
+    /**
+     * Sets what is called for the events that an idle cluster does not have: an applied command, a new leader or other members, a vote, and the end of
+     * a connection with a peer. It must not block.
+     */
+    public void onEvent(Runnable listener) {
+        onEvent = listener;
+    }
+
+    private void wake() {
+        ticks.wake();
+        onEvent.run();
     }
 
     public QuorumMembership membership() {
@@ -170,13 +189,15 @@ public final class RatisMetadataLog implements MetadataLog {
         }
     }
 
-    private void tick() {
+    /** See {@link RestingTimer.Task}. */
+    private long tick() {
         try {
             pending.expire();
             heartbeats.tick(System.nanoTime(), image().version());
-            node.tick(System.nanoTime());
+            return node.tick(System.nanoTime()) ? Long.MAX_VALUE : 0;
         } catch (RuntimeException e) {
             LOG.error("A periodic task of the metadata log has failed", e);
+            return 0;
         }
     }
 
@@ -212,6 +233,9 @@ public final class RatisMetadataLog implements MetadataLog {
                 }
             }
             node.announceCommit();
+            if (entry instanceof QuorumEntry.Submission) {
+                wake();
+            }
         }
 
         @Override
@@ -226,6 +250,7 @@ public final class RatisMetadataLog implements MetadataLog {
                 }
             }
             node.announceCommit();
+            wake();
         }
 
         private boolean isNew(ClusterImage image) {

@@ -61,6 +61,19 @@ class BrokerLivenessTest {
         liveness.fenceExpired(image, now).forEach(this::apply);
     }
 
+    @Test
+    void checksMayPauseOnlyWhileNoBrokerCanBecomeOverdue() {
+        assertThat(liveness.nanosUntilOverdue(image, 0)).isEqualTo(SESSION / 8);
+        assertThat(liveness.nanosUntilOverdue(image, SESSION / 2 - 100)).isEqualTo(100);
+        assertThat(liveness.nanosUntilOverdue(image, SESSION / 2)).isZero();
+
+        heartbeat(0, image.version(), SESSION / 2, false);
+        assertThat(liveness.nanosUntilOverdue(image, SESSION / 2)).isEqualTo(SESSION / 8);
+
+        liveness.setRefusedSince(Map.of(0, SESSION / 2));
+        assertThat(liveness.nanosUntilOverdue(image, SESSION / 2)).isZero();
+    }
+
     /** Checks as often as the controller does. */
     private void checkUntil(long from, long to) {
         for (long now = from; now <= to; now += SESSION / 9) {

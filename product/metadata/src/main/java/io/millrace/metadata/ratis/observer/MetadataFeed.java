@@ -152,6 +152,10 @@ public final class MetadataFeed {
         }
     }
 
+    public boolean hasWaitingFetches() {
+        return !waiting.isEmpty();
+    }
+
     private void respondIfReady(String peer, Waiting fetch) {
         try {
             Optional<Source> source = voter.get();

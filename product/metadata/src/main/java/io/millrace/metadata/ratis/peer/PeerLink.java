@@ -23,6 +23,7 @@ final class PeerLink {
     private final PeerSettings settings;
     private final PeerNetwork.PositionCheck positions;
     private final String peer;
+    private final Runnable onDisconnect;
     /** Guards everything below. */
     private final ReentrantLock lock = new ReentrantLock();
 
@@ -33,7 +34,8 @@ final class PeerLink {
     private String lastError = "";
     private OptionalLong refusedSince = OptionalLong.empty();
 
-    PeerLink(PeerSettings settings, PeerNetwork.PositionCheck positions, String peer) {
+    PeerLink(PeerSettings settings, PeerNetwork.PositionCheck positions, String peer, Runnable onDisconnect) {
+        this.onDisconnect = onDisconnect;
         this.settings = settings;
         this.positions = positions;
         this.peer = peer;
@@ -201,7 +203,7 @@ final class PeerLink {
             FrameConnection frames = new FrameConnection(socket);
             shakeHands(frames);
             socket.setSoTimeout(0);
-            PeerRequests requests = new PeerRequests(settings, peer, frames);
+            PeerRequests requests = new PeerRequests(settings, peer, frames, onDisconnect);
             frames.start("peer-" + peer, requests);
             return requests;
         } catch (IOException | RuntimeException e) {

@@ -17,6 +17,7 @@ public final class PeerNetwork implements Closeable {
     private final PeerServer server;
     private final Map<String, PeerLink> links = new ConcurrentHashMap<>();
     private final Set<String> withUpdatedAddress = ConcurrentHashMap.newKeySet();
+    private volatile Runnable onDisconnect = () -> {};
     private volatile boolean closed;
 
     /** Handles requests of other peers. */
@@ -40,7 +41,16 @@ public final class PeerNetwork implements Closeable {
     public PeerNetwork(PeerSettings settings, PositionCheck positions, Handler handler) {
         this.settings = settings;
         this.positions = positions;
-        server = new PeerServer(settings, positions, handler);
+        server = new PeerServer(settings, positions, handler, this::disconnected);
+    }
+
+    /** Sets what is called when a connection to or from a peer has ended, which is the first sign that the peer has stopped. It must not block. */
+    public void onDisconnect(Runnable listener) {
+        onDisconnect = listener;
+    }
+
+    private void disconnected() {
+        onDisconnect.run();
     }
 
     /** Starts to accept connections, and returns the address. */
@@ -72,7 +82,7 @@ public final class PeerNetwork implements Closeable {
     }
 
     private void setAddress(String peer, String address) {
-        links.computeIfAbsent(peer, id -> new PeerLink(settings, positions, id)).setAddress(address);
+        links.computeIfAbsent(peer, id -> new PeerLink(settings, positions, id, this::disconnected)).setAddress(address);
         if (closed) {
             close();
         }

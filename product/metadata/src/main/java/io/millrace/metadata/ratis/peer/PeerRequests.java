@@ -16,11 +16,13 @@ final class PeerRequests implements FrameConnection.Receiver {
     private final PeerSettings settings;
     private final String peer;
     private final FrameConnection frames;
+    private final Runnable onDisconnect;
     private final AtomicLong lastId = new AtomicLong();
     private final Map<Long, CompletableFuture<byte[]>> pending = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    PeerRequests(PeerSettings settings, String peer, FrameConnection frames) {
+    PeerRequests(PeerSettings settings, String peer, FrameConnection frames, Runnable onDisconnect) {
+        this.onDisconnect = onDisconnect;
         this.settings = settings;
         this.peer = peer;
         this.frames = frames;
@@ -74,6 +76,7 @@ final class PeerRequests implements FrameConnection.Receiver {
         closed = true;
         pending.keySet()
                 .forEach(id -> fail(id, new IOException("The connection to peer " + peer + " was lost", cause)));
+        onDisconnect.run();
     }
 
     private void fail(long id, IOException failure) {

@@ -24,13 +24,15 @@ final class PeerServer {
     private final PeerSettings settings;
     private final PeerNetwork.PositionCheck positions;
     private final PeerNetwork.Handler handler;
+    private final Runnable onDisconnect;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
     private final Map<String, Integer> connectionsByPeer = new ConcurrentHashMap<>();
     private final Executor readers = new BlockingPool("peer-read", BlockingPool.MANY_TASKS);
     private volatile @Nullable ServerSocket listener;
     private volatile boolean closed;
 
-    PeerServer(PeerSettings settings, PeerNetwork.PositionCheck positions, PeerNetwork.Handler handler) {
+    PeerServer(PeerSettings settings, PeerNetwork.PositionCheck positions, PeerNetwork.Handler handler, Runnable onDisconnect) {
+        this.onDisconnect = onDisconnect;
         this.settings = settings;
         this.positions = positions;
         this.handler = handler;
@@ -179,6 +181,7 @@ final class PeerServer {
         public void closed(IOException cause) {
             connectionsByPeer.computeIfPresent(peer, (id, count) -> count == 1 ? null : count - 1);
             sockets.remove(socket);
+            onDisconnect.run();
         }
     }
 }

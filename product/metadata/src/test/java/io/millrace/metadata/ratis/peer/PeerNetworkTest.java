@@ -108,6 +108,27 @@ class PeerNetworkTest {
     }
 
     @Test
+    void reportsTheEndOfAConnectionInEitherDirection() throws Exception {
+        PeerNetwork stopping = network("a");
+        PeerNetwork caller = network("b");
+        PeerNetwork called = network("c");
+        caller.setConfiguredAddress("a", address(stopping));
+        stopping.setConfiguredAddress("c", address(called));
+        CompletableFuture<Void> outgoingEnded = new CompletableFuture<>();
+        CompletableFuture<Boolean> isStillConnected = new CompletableFuture<>();
+        caller.onDisconnect(() -> outgoingEnded.complete(null));
+        called.onDisconnect(() -> isStillConnected.complete(called.isConnectedFrom("a")));
+        call(caller, "a", ECHO, new byte[0]);
+        call(stopping, "c", ECHO, new byte[0]);
+        assertThat(outgoingEnded).isNotDone();
+
+        stopping.close();
+
+        assertThat(outgoingEnded).succeedsWithin(TIMEOUT);
+        assertThat(isStillConnected).succeedsWithin(TIMEOUT).isEqualTo(false);
+    }
+
+    @Test
     void respondsToManyRequestsOfAllSizes() throws Exception {
         PeerNetwork caller = network("a");
         caller.setConfiguredAddress("b", address(network("b")));

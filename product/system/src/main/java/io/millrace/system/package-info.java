@@ -1,4 +1,4 @@
-/** What several modules need from the operating system: threads that may block, rate limits, file permissions, and the meaning of its errors. */
+/** What several modules need from the operating system: threads that may block, timers, rate limits, file permissions, and the meaning of its errors. */
 @NullMarked
 package io.millrace.system;
 

@@ -28,9 +28,8 @@ record DiskCounts(double flushes, double writes, double writtenBytes) {
 
     /** Linux counts the flushes of a disk's partition only for the whole disk. */
     static DiskCounts ofDevice(Path device) throws IOException {
-        Path disk = Files.exists(device.resolve("partition"))
-                ? device.toRealPath().resolve("..")
-                : device;
+        Path disk =
+                Files.exists(device.resolve("partition")) ? device.toRealPath().resolve("..") : device;
         return new DiskCounts(
                 counter(disk, FLUSHES), counter(device, WRITES), SECTOR_BYTES * counter(device, WRITTEN_SECTORS));
     }

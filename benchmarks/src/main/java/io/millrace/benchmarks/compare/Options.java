@@ -35,7 +35,10 @@ public final class Options {
 
     static List<Integer> numbers(String option) {
         String value = matching(option, "[1-9]\\d{0,8}(,[1-9]\\d{0,8})*", "a list such as 100,4000");
-        return Arrays.stream(value.split(",", -1)).map(Integer::valueOf).distinct().toList();
+        return Arrays.stream(value.split(",", -1))
+                .map(Integer::valueOf)
+                .distinct()
+                .toList();
     }
 
     static int oneOrThreeBrokers() {

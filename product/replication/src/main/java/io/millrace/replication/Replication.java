@@ -214,7 +214,10 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
 
     private void checkInSync(Partition partition, long nowNanos) {
         partition.checkInSync(
-                nowNanos, lastRoundNanos, id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos), image.brokers());
+                nowNanos,
+                lastRoundNanos,
+                id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos),
+                image.brokers());
     }
 
     private void scheduleCheck() {

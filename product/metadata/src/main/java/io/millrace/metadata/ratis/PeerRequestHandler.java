@@ -18,7 +18,8 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
     private final ExecutorService threads = new BlockingPool("peer-request", BlockingPool.MANY_TASKS);
 
     /** @param onEvent called for each request that an idle cluster does not send */
-    PeerRequestHandler(Supplier<QuorumRole> role, MetadataFeed feed, ControllerRequestHandler controller, Runnable onEvent) {
+    PeerRequestHandler(
+            Supplier<QuorumRole> role, MetadataFeed feed, ControllerRequestHandler controller, Runnable onEvent) {
         this.onEvent = onEvent;
         this.role = role;
         this.feed = feed;
@@ -28,7 +29,9 @@ final class PeerRequestHandler implements PeerNetwork.Handler {
     @Override
     public CompletableFuture<byte[]> handle(String from, byte kind, byte[] body) {
         PeerRequestType type = PeerRequestType.of(kind);
-        if (type != PeerRequestType.APPEND_ENTRIES && type != PeerRequestType.CONTROLLER && type != PeerRequestType.FETCH) {
+        if (type != PeerRequestType.APPEND_ENTRIES
+                && type != PeerRequestType.CONTROLLER
+                && type != PeerRequestType.FETCH) {
             onEvent.run();
         }
         return switch (type) {

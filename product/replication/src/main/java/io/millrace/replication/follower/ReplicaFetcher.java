@@ -213,10 +213,10 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         }
         follower.partition().foundFullDirectory();
         if (!FullFollowers.postpones(
-                        environment.metadata().image(),
-                        replicaState.get().replicaId(),
-                        follower.partition().id(),
-                        batches)) {
+                environment.metadata().image(),
+                replicaState.get().replicaId(),
+                follower.partition().id(),
+                batches)) {
             return false;
         }
         pause(follower);

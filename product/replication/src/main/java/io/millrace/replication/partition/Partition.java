@@ -394,7 +394,11 @@ public final class Partition {
      *
      * @param lagMaxNanos by broker id
      */
-    public void checkInSync(long nowNanos, long lastRoundNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers) {
+    public void checkInSync(
+            long nowNanos,
+            long lastRoundNanos,
+            IntToLongFunction lagMaxNanos,
+            Map<Integer, BrokerRegistration> brokers) {
         shell.handle(new InSyncChecked(nowNanos, lastRoundNanos, lagMaxNanos, brokers));
     }
 

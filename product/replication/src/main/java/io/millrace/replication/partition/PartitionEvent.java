@@ -80,7 +80,8 @@ sealed interface PartitionEvent {
      * @param lastRoundNanos the last periodic check before this one, which an idle partition has missed
      * @param lagMaxNanos by broker id
      */
-    record InSyncChecked(long nowNanos, long lastRoundNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers)
+    record InSyncChecked(
+            long nowNanos, long lastRoundNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers)
             implements PartitionEvent {}
 
     /** The controller has rejected a proposal for good. */

@@ -82,7 +82,8 @@ public final class PeerNetwork implements Closeable {
     }
 
     private void setAddress(String peer, String address) {
-        links.computeIfAbsent(peer, id -> new PeerLink(settings, positions, id, this::disconnected)).setAddress(address);
+        links.computeIfAbsent(peer, id -> new PeerLink(settings, positions, id, this::disconnected))
+                .setAddress(address);
         if (closed) {
             close();
         }

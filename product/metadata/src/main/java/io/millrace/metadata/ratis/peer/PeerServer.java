@@ -31,7 +31,11 @@ final class PeerServer {
     private volatile @Nullable ServerSocket listener;
     private volatile boolean closed;
 
-    PeerServer(PeerSettings settings, PeerNetwork.PositionCheck positions, PeerNetwork.Handler handler, Runnable onDisconnect) {
+    PeerServer(
+            PeerSettings settings,
+            PeerNetwork.PositionCheck positions,
+            PeerNetwork.Handler handler,
+            Runnable onDisconnect) {
         this.onDisconnect = onDisconnect;
         this.settings = settings;
         this.positions = positions;

@@ -37,7 +37,7 @@ import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePart
 /** A cluster of Apache Kafka or of Millrace on loopback. Each topic has a replica on every broker, up to three. Used by one thread. */
 public final class MeasuredCluster implements AutoCloseable {
     /** Both programs refuse a request that creates more than 10,000 partitions. Fewer keep each wait short. */
-    private static final int PARTITIONS_PER_REQUEST = 5_000;
+    private static final int PARTITIONS_PER_REQUEST = 1_000;
 
     private final BrokerProgram program;
     private final int port;

@@ -57,8 +57,8 @@ public final class LoadReporter {
         }
         lastController = activeController;
         lastSentNanos = nowNanos;
-        pauseNanos = CompletableFuture.supplyAsync(() -> send(measure(image)), blocking)
-                .thenCompose(Function.identity())
+        pauseNanos = CompletableFuture.completedFuture(image)
+                .thenComposeAsync(measured -> send(measure(measured)), blocking)
                 .exceptionally(failure -> {
                     LOG.debug("A load report has failed and will be repeated", failure);
                     return RETRY_NANOS;

@@ -1,6 +1,5 @@
 package io.millrace.storage;
 
-import java.util.stream.IntStream;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.ManualWorkers;
@@ -15,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 

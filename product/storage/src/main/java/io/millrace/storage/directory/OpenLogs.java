@@ -221,8 +221,7 @@ public final class OpenLogs {
     private CompletableFuture<Void> deleteClosed(LogDirectory directory, TopicIdPartition partition) {
         directory.found().forget(partition);
         LogConfig config = configs.apply(partition).orElse(LogConfig.DEFAULTS);
-        return directory.whenReplayed()
-                .thenCompose(_ -> deleteFiles(directory.workers(), partition, config));
+        return directory.whenReplayed().thenCompose(_ -> deleteFiles(directory.workers(), partition, config));
     }
 
     private CompletableFuture<Void> deleteOpen(RelocatableLog log) {
@@ -304,7 +303,8 @@ public final class OpenLogs {
     private static CompletableFuture<ClosedFiles> renameFiles(
             LogDirectory directory, TopicIdPartition from, TopicIdPartition to, BooleanSupplier isDeleted) {
         var task = new MaintenanceTask.RenameLog(from, to, isDeleted, new CompletableFuture<>());
-        return directory.whenReplayed()
+        return directory
+                .whenReplayed()
                 .thenCompose(nothing -> {
                     directory.workers().maintenance().put(task);
                     return task.done();

@@ -110,7 +110,8 @@ class JournalCrashTest {
     }
 
     private void remove(SimStore sim, int number, int from, Supplier<CompletableFuture<?>> removal) {
-        List<String> removed = certain.get(number).subList(from, certain.get(number).size());
+        List<String> removed =
+                certain.get(number).subList(from, certain.get(number).size());
         possible.get(number).addAll(removed);
         removed.clear();
         CompletableFuture<?> done = removal.get();
@@ -140,7 +141,9 @@ class JournalCrashTest {
         List<String> before = certain.get(log.partition().partition());
         List<String> open = possible.get(log.partition().partition());
         List<String> found = TestStore.values(log, 0);
-        assertThat(found.size()).as("records of %s", log.partition()).isBetween(before.size(), before.size() + open.size());
+        assertThat(found.size())
+                .as("records of %s", log.partition())
+                .isBetween(before.size(), before.size() + open.size());
         before.addAll(open.subList(0, found.size() - before.size()));
         open.clear();
         assertThat(found).isEqualTo(before);

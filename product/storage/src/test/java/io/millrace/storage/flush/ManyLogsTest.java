@@ -1,8 +1,5 @@
 package io.millrace.storage.flush;
 
-import io.millrace.storage.sim.SimOp;
-import io.millrace.storage.sim.SimFault;
-import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.JournalConfig;
@@ -12,11 +9,14 @@ import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.segment.SegmentName;
+import io.millrace.storage.sim.SimFault;
+import io.millrace.storage.sim.SimOp;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -133,7 +133,9 @@ class ManyLogsTest {
     void deletesTheJournalIfADiscardFindsNoSpace() throws IOException {
         start(4, 1L << 30, 512);
         sim.appendTo(logs, "second");
-        sim.disk().add(new SimFault(Set.of(SimOp.WRITE), file -> file.startsWith(JOURNAL), 1, "No space left on device", false));
+        sim.disk()
+                .add(new SimFault(
+                        Set.of(SimOp.WRITE), file -> file.startsWith(JOURNAL), 1, "No space left on device", false));
 
         var deleted = sim.store().delete(logs.getFirst().partition());
         sim.runWorkers();

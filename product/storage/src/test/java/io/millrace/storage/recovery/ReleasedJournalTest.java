@@ -1,6 +1,5 @@
 package io.millrace.storage.recovery;
 
-import java.util.stream.IntStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.AppendOutcome;
@@ -15,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.IntStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
@@ -65,7 +65,9 @@ class ReleasedJournalTest {
     }
 
     private static PartitionLog open(TestStore store, int partition) {
-        return store.store().open(SimStore.partition(partition), LogConfig.DEFAULTS).join();
+        return store.store()
+                .open(SimStore.partition(partition), LogConfig.DEFAULTS)
+                .join();
     }
 
     private static void assertComplete(TestStore store, int partition, int records, int wordsPerRecord) {

@@ -1,7 +1,5 @@
 package io.millrace.compat.limits;
 
-import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -20,7 +18,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
@@ -71,7 +71,10 @@ class FullBudgetsIT {
                     var raw = new RawConnection(broker.port())) {
                 transact(clients, topic);
                 fillProducers(raw, topic);
-                fillSegments(raw, clients.createTopic("seconds", PARTITIONS, Map.of("durability", "memory", "segment.ms", "1000")));
+                fillSegments(
+                        raw,
+                        clients.createTopic(
+                                "seconds", PARTITIONS, Map.of("durability", "memory", "segment.ms", "1000")));
                 fillSessions(raw);
                 assertThatThrownBy(() -> repeat(i -> commit(admin, "group-" + i, topic)))
                         .isInstanceOf(InvalidCommitOffsetSizeException.class);
@@ -129,8 +132,11 @@ class FullBudgetsIT {
     private static void fillProducers(RawConnection raw, String topic) throws IOException {
         for (long id = 1_000_000; id < 1_001_200; id++) {
             long producer = id;
-            produce(raw, topic, () -> MemoryRecords.withIdempotentRecords(
-                                        Compression.NONE, producer, (short) 0, 0, new SimpleRecord(new byte[1])));
+            produce(
+                    raw,
+                    topic,
+                    () -> MemoryRecords.withIdempotentRecords(
+                            Compression.NONE, producer, (short) 0, 0, new SimpleRecord(new byte[1])));
         }
     }
 
@@ -146,7 +152,8 @@ class FullBudgetsIT {
     private static void produce(RawConnection raw, String topic, Supplier<MemoryRecords> batch) throws IOException {
         var data = new TopicProduceData().setName(topic);
         for (int partition = 0; partition < PARTITIONS; partition++) {
-            data.partitionData().add(new PartitionProduceData().setIndex(partition).setRecords(batch.get()));
+            data.partitionData()
+                    .add(new PartitionProduceData().setIndex(partition).setRecords(batch.get()));
         }
         var request = new ProduceRequestData().setAcks((short) -1).setTimeoutMs(60_000);
         request.topicData().add(data);

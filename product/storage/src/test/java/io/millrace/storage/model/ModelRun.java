@@ -151,7 +151,7 @@ final class ModelRun {
                 ProducerBudget.perLog(1_000),
                 SegmentBudget.unlimited(),
                 OpenFileLimits.keeping(1 + random.nextInt(6)),
-                new JournalConfig(1 + random.nextInt(3), 12 << 10, (12 << 10) * (4 + random.nextInt(6))),
+                new JournalConfig(1 + random.nextInt(3), 12 << 10, (12L << 10) * (4 + random.nextInt(6))),
                 0,
                 preallocates,
                 new CleanerConfig(

@@ -56,7 +56,7 @@ public final class UploadedReplica extends PartitionWatch implements LeaderLog {
         return Optional.of(new Committed(partition.highWatermark().offset(), lastStable.offset()));
     }
 
-    /** A step into another segment counts as all the bytes that remain, and no segment has as many. */
+    /** A step into another segment counts as enough bytes, and no segment has as many. */
     @Override
     protected boolean changed(int bytes) {
         if (addedBytes.addAndGet(bytes) < ENOUGH_BYTES && (bytes > 0 || deletedOffset() == watchedDeletion)) {

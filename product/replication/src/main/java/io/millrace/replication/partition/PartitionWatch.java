@@ -8,11 +8,12 @@ import org.jspecify.annotations.Nullable;
  * for any thread: the partition's lock guards its fields.
  */
 public abstract class PartitionWatch {
-    /** Reported instead of a number of bytes if the leader or the log start offset has changed. It ends any wait. */
+    /** Reported instead of a number of bytes if the leader, the log start offset or the last segment has changed. It ends any wait. */
     public static final int ENOUGH_BYTES = Integer.MAX_VALUE;
 
     private FetchIsolation isolation = FetchIsolation.HIGH_WATERMARK;
     private LogPosition readLimit = HighWatermark.START;
+    private boolean countsGrowth;
     private int remainingBytes;
 
     private @Nullable PartitionWatch previous;
@@ -52,24 +53,25 @@ public abstract class PartitionWatch {
     final void startedAt(FetchIsolation readIsolation, LogPosition limit, int maxBytes) {
         isolation = readIsolation;
         readLimit = limit;
+        countsGrowth = maxBytes > 0;
         remainingBytes = Math.max(0, maxBytes);
     }
 
     /** Counts the bytes up to a new end of what the reader may read. Returns whether to go on watching. */
     private boolean advanced(LogPosition limit) {
-        int added = Math.min(remainingBytes, bytesUpTo(limit));
+        int added = bytesUpTo(limit);
         readLimit = limit;
-        remainingBytes -= added;
+        remainingBytes = Math.max(0, remainingBytes - added);
         return changed(added);
     }
 
     private int bytesUpTo(LogPosition limit) {
-        if (limit.offset() <= readLimit.offset()) {
+        if (!countsGrowth || limit.offset() <= readLimit.offset()) {
             return 0;
         }
         // Positions in two segments, or an unknown one, do not give a size: assume enough, and let the fetch read.
         boolean comparable = limit.segmentBaseOffset() == readLimit.segmentBaseOffset() && readLimit.position() >= 0;
-        return comparable ? Math.max(0, limit.position() - readLimit.position()) : remainingBytes;
+        return comparable ? Math.clamp(limit.position() - readLimit.position(), 0, remainingBytes) : ENOUGH_BYTES;
     }
 
     /** The watches of one partition. An intrusive list, so that growth of the partition allocates nothing. Guarded by the partition's lock. */

@@ -40,6 +40,9 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     private final FetchDownloads downloads;
     private List<FetchResult> results = List.of();
     private long bytesRead;
+    /** Stored bytes that count towards the minimum of the request, although the response has no room for them. */
+    private long bytesLeftOut;
+
     private boolean hasError;
     private boolean hasDelayedError;
     private boolean mustRespondNow;
@@ -87,7 +90,9 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
     private void readOrWait(List<FetchedPartition> partitions) {
         read(partitions, true);
         int minBytes = Math.min(request.minBytes(), maxBytes);
-        boolean hasEnough = request.maxWaitMs() <= 0 || bytesRead >= minBytes;
+        // An empty response would only be asked for again at once.
+        long availableBytes = bytesRead == 0 ? 0 : bytesRead + bytesLeftOut;
+        boolean hasEnough = request.maxWaitMs() <= 0 || availableBytes >= minBytes;
         long downloadWaitMs = bytesRead == 0 && downloads.isPending() ? downloadWaitMs() : 0;
         if (mustRespondNow || downloads.hasRecords() || !hasReadablePartition()) {
             respond();
@@ -97,7 +102,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         } else if (hasEnough) {
             respond();
         } else {
-            await(request.maxWaitMs(), (int) (minBytes - bytesRead));
+            await(request.maxWaitMs(), (int) (minBytes - availableBytes));
         }
     }
 
@@ -118,6 +123,7 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
 
     private void read(List<FetchedPartition> partitions, boolean isFirstRead) {
         bytesRead = 0;
+        bytesLeftOut = 0;
         hasError = false;
         hasDelayedError = false;
         mustRespondNow = false;
@@ -176,10 +182,26 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         hasError |= result.errorCode() != Errors.NONE.code();
         mustRespondNow |= hasError || result.divergingEpoch().epoch() >= 0 || result.preferredReadReplica() >= 0;
         bytesRead += result.records().sizeInBytes();
+        if (!isThrottled && result.records() instanceof LogSlice slice) {
+            bytesLeftOut += bytesLeftOut(requested.fetchOffset(), slice, limits);
+        }
         boolean isIdle = requested.fetchOffset() >= limit.offset()
                 && !isThrottled
                 && !PartitionReader.isOutOfSync(partition, fetcher);
         return new FetchResult(requested, result, isIdle);
+    }
+
+    /**
+     * A slice ends with a whole batch, and within one segment, so it can be short although more records follow. As in Kafka, these count up to
+     * the limit of the read, and a fetch from an older segment does not wait at all.
+     */
+    private int bytesLeftOut(long fetchOffset, LogSlice slice, PartitionReader.Limits limits) {
+        LogPosition end = limits.end();
+        if (Math.max(fetchOffset, slice.upperOffset()) >= end.offset()) {
+            return 0;
+        }
+        boolean isInLastSegment = end.position() >= 0 && fetchOffset >= end.segmentBaseOffset();
+        return isInLastSegment ? Math.max(0, limits.maxBytes() - slice.sizeInBytes()) : maxBytes;
     }
 
     private boolean hasReadablePartition() {

@@ -48,6 +48,17 @@ class ProducerEpochsTest {
     }
 
     @Test
+    void fencesACommitAfterTheTimeoutOfTheLastEpoch() {
+        initWithLastEpoch();
+        shard.add(LAST, 2);
+        shard.advance(SingleTransactionShard.TIMEOUT_MS);
+        shard.execute(new TransactionShardCommand.TimeoutDue(SingleTransactionShard.ID));
+        shard.writeMarkers();
+
+        assertThat(shard.end(LAST, true, 2).error()).isEqualTo(Errors.PRODUCER_FENCED);
+    }
+
+    @Test
     void initProducerIdAfterTheLastEpochReturnsANewProducerId() {
         initWithLastEpoch();
 

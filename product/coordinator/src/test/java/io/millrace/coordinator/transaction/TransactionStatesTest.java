@@ -47,7 +47,7 @@ class TransactionStatesTest {
         add, zombie      fenced                     fenced                     busy                       busy                       fenced                     fenced
         verify           missing                    -                          busy                       busy                       missing                    missing
         commit           invalid                    PrepareCommit +1           busy                       busy                       invalid                    invalid
-        commit again     unknown                    unknown                    busy                       busy                       -                          invalid
+        commit again     unknown                    unknown                    busy                       busy                       -                          fenced
         commit, zombie   fenced                     fenced                     busy                       busy                       fenced                     fenced
         abort            CompleteAbort +1           PrepareAbort +1            busy                       busy                       CompleteAbort +1           CompleteAbort +1
         abort again      unknown                    unknown                    busy                       busy                       invalid                    -
@@ -150,6 +150,19 @@ class TransactionStatesTest {
         }
 
         assertThat(table.toString()).isEqualTo(version == 0 ? VERSION_0 : VERSION_2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void fencesACommitAfterTheTimeout(int version) {
+        SingleTransactionShard shard = in(TransactionStatus.ONGOING, version);
+        Producer client = shard.state().producer();
+        shard.advance(SingleTransactionShard.TIMEOUT_MS);
+        shard.execute(new TransactionShardCommand.TimeoutDue(SingleTransactionShard.ID));
+        shard.writeMarkers();
+
+        assertThat(shard.end(client, true, version).error()).isEqualTo(Errors.PRODUCER_FENCED);
+        assertThat(shard.state().status()).isEqualTo(TransactionStatus.COMPLETE_ABORT);
     }
 
     private static String line(String name, List<String> cells) {

@@ -269,7 +269,8 @@ final class PermittedDifferences {
      * the general text of the error code; the message for invalid records, of which Millrace names the first; no log
      * start offset for a rejected batch; no append time for a duplicate in a topic with create times, for which Apache
      * Kafka returns the latest create time of the batch; a shorter heartbeat interval, for members that wait for
-     * something; an error at which a member whose group is gone joins again.
+     * something; an error at which a member whose group is gone joins again; an error at which Kafka Streams recovers from a commit after
+     * the transaction's timeout.
      */
     private static boolean isPermitted(String field, JsonNode expected, JsonNode actual) {
         if (expected.path("name").asText().equals("min.insync.replicas") && CONFIG_SOURCE_FIELDS.contains(field)) {
@@ -279,16 +280,22 @@ final class PermittedDifferences {
         return switch (field) {
             case "errorMessage" ->
                 expected.path(field).isNull() || isUninformative(expected) || actual.has("recordErrors");
-            case "errorCode" ->
-                expected.has("heartbeatIntervalMs")
-                        && expected.path(field).asInt() == Errors.GROUP_ID_NOT_FOUND.code()
-                        && actual.path(field).asInt() == Errors.UNKNOWN_MEMBER_ID.code();
+            case "errorCode" -> isRecoverableInstead(expected, actual);
             case "logAppendTimeMs" -> isUnset;
             case "heartbeatIntervalMs" ->
                 actual.path(field).asInt() < expected.path(field).asInt();
             case "logStartOffset" -> isUnset && expected.path("errorCode").asInt() != 0;
             default -> TEXTS.contains(field) && expected.path(field).isNull();
         };
+    }
+
+    private static boolean isRecoverableInstead(JsonNode expected, JsonNode actual) {
+        Errors kafka = Errors.forCode((short) expected.path("errorCode").asInt());
+        Errors millrace = Errors.forCode((short) actual.path("errorCode").asInt());
+        boolean isHeartbeat = expected.has("heartbeatIntervalMs");
+        boolean isEndTxnWithEpoch = expected.has("producerEpoch");
+        return (isHeartbeat && kafka == Errors.GROUP_ID_NOT_FOUND && millrace == Errors.UNKNOWN_MEMBER_ID)
+                || (isEndTxnWithEpoch && kafka == Errors.INVALID_TXN_STATE && millrace == Errors.PRODUCER_FENCED);
     }
 
     /** Whether a message only repeats the general text of its error code, or is that of an internal failure. */

@@ -32,7 +32,6 @@ import io.netty.channel.EventLoopGroup;
 import io.netty.channel.IoHandlerFactory;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.Epoll;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
@@ -120,7 +119,7 @@ public final class NetworkServer implements AutoCloseable, ClientControl {
         this.slots = new ConnectionSlots(counts);
         this.rates = new AcceptRates(limits.quotaWindows(), System::nanoTime);
         this.quotas = new ClientQuotas(blocking, System::nanoTime, limits.quotaWindows());
-        IoHandlerFactory io = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        IoHandlerFactory io = epoll ? PausableEpoll.newFactory() : NioIoHandler.newFactory();
         this.eventLoops =
                 new MultiThreadIoEventLoopGroup(config.eventLoops(), new DefaultThreadFactory("network", true), io);
         long intervalMs = Math.clamp(limits.idleMsMax() / 4, CHECK_INTERVAL_MS_MIN, limits.stalledMsMax() / 2);

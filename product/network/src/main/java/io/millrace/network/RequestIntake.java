@@ -215,8 +215,8 @@ final class RequestIntake {
     private void pause() {
         if (state instanceof Reading) {
             state = new Paused();
-            channel.config().setAutoRead(false);
         }
+        channel.config().setAutoRead(false); // also if it was paused: a connection that gets its place is read again
         awaitRequestMemory();
     }
 

@@ -64,16 +64,20 @@ public final class TlsInput extends ChannelDuplexHandler {
         context.fireChannelReadComplete();
     }
 
-    /** Passes on waiting bytes when the connection reads again. */
+    /** Passes on waiting bytes when the connection reads again. The socket comes after them, because its end closes the connection. */
     @Override
     public void read(ChannelHandlerContext context) {
-        context.read();
-        if (!decrypted.isEmpty()) {
-            context.executor().execute(() -> {
-                passOn(context);
-                context.fireChannelReadComplete();
-            });
+        if (decrypted.isEmpty()) {
+            context.read();
+            return;
         }
+        context.executor().execute(() -> {
+            passOn(context);
+            context.fireChannelReadComplete();
+            if (context.channel().config().isAutoRead()) {
+                read(context);
+            }
+        });
     }
 
     /** Reports invalid TLS records as an I/O error of the connection: they are no failure of the broker. */

@@ -11,6 +11,8 @@
  *
  * The state of a connection belongs to its event loop. Handlers may complete on any thread.
  *
+ * <p>A paused connection is not read, so it sees that the client has closed only after all requests before that ({@code PausableEpoll}).
+ *
  * <p>A listener accepts connections at its limit, because they may be a broker's ({@code ConnectionSlots}).
  */
 @NullMarked

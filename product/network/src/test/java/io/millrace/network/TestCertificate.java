@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.security.tls.ListenerTls;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
 import org.apache.kafka.common.config.types.Password;
 
 /** A self-signed certificate in a key store. */
@@ -33,6 +38,15 @@ public record TestCertificate(Path keyStore) {
                 new Password(PASSWORD),
                 "ssl.client.auth",
                 clientAuth);
+    }
+
+    /** Sockets that trust this certificate, and speak at most the given version of TLS. */
+    SSLSocketFactory clients(String version) throws IOException, GeneralSecurityException {
+        TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        trust.init(KeyStore.getInstance(keyStore.toFile(), PASSWORD.toCharArray()));
+        SSLContext context = SSLContext.getInstance(version);
+        context.init(null, trust.getTrustManagers(), null);
+        return context.getSocketFactory();
     }
 
     /** The TLS of a listener that asks clients for no certificate. */

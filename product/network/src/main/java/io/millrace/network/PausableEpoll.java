@@ -5,13 +5,15 @@ import io.netty.channel.IoHandle;
 import io.netty.channel.IoHandler;
 import io.netty.channel.IoHandlerContext;
 import io.netty.channel.IoHandlerFactory;
-import io.netty.channel.IoOps;
 import io.netty.channel.IoRegistration;
 import io.netty.channel.epoll.EpollIoEvent;
 import io.netty.channel.epoll.EpollIoHandle;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollIoOps;
 import io.netty.channel.unix.FileDescriptor;
+import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 
 /**
  * Netty's epoll transport, changed so that it never reads a channel that is paused. When the other end closes, Netty would read all that the
@@ -31,7 +33,13 @@ record PausableEpoll(IoHandler epoll) implements IoHandler {
     @Override
     public IoRegistration register(IoHandle handle) throws Exception {
         Events events = new Events((EpollIoHandle) handle);
-        return new Registration(epoll.register(events), events);
+        IoRegistration registration = epoll.register(events);
+        InvocationHandler changesSubmit =
+                (_, method, arguments) -> method.getName().equals("submit")
+                        ? registration.submit(events.awaited((EpollIoOps) arguments[0]))
+                        : method.invoke(registration, arguments);
+        return (IoRegistration) Proxy.newProxyInstance(
+                IoRegistration.class.getClassLoader(), new Class<?>[] {IoRegistration.class}, changesSubmit);
     }
 
     @Override
@@ -64,34 +72,7 @@ record PausableEpoll(IoHandler epoll) implements IoHandler {
         return epoll.isCompatible(handleType);
     }
 
-    /** Asks the kernel only for the events that a channel waits for. */
-    private record Registration(IoRegistration epoll, Events events) implements IoRegistration {
-        @Override
-        public long submit(IoOps ops) {
-            EpollIoOps wanted = ((EpollIoOps) ops).without(EpollIoOps.EPOLLRDHUP);
-            events.reads = wanted.contains(EpollIoOps.EPOLLIN);
-            events.writes = wanted.contains(EpollIoOps.EPOLLOUT);
-            // The kernel always reports a reset. Level-triggered, it would do so without a pause until the channel reads again.
-            return epoll.submit(events.reads || events.writes ? wanted : EpollIoOps.EPOLLET);
-        }
-
-        @Override
-        public <T> T attachment() {
-            return epoll.attachment();
-        }
-
-        @Override
-        public boolean isValid() {
-            return epoll.isValid();
-        }
-
-        @Override
-        public boolean cancel() {
-            return epoll.cancel();
-        }
-    }
-
-    /** Keeps a reset from a paused channel, which would read. Its next read or write finds the reset. */
+    /** Gives a channel only the events that it waits for. After a reset it would read, so its next read or write has to find that. */
     private static final class Events implements EpollIoHandle {
         private final EpollIoHandle channel;
         private boolean reads;
@@ -99,6 +80,14 @@ record PausableEpoll(IoHandler epoll) implements IoHandler {
 
         Events(EpollIoHandle channel) {
             this.channel = channel;
+        }
+
+        /** Takes the events that the channel asks for, and returns those for the kernel. */
+        EpollIoOps awaited(EpollIoOps asked) {
+            reads = asked.contains(EpollIoOps.EPOLLIN);
+            writes = asked.contains(EpollIoOps.EPOLLOUT);
+            // The kernel always reports a reset. Level-triggered, it would repeat that until the channel reads again.
+            return reads || writes ? asked.without(EpollIoOps.EPOLLRDHUP) : EpollIoOps.EPOLLET;
         }
 
         @Override
@@ -126,8 +115,12 @@ record PausableEpoll(IoHandler epoll) implements IoHandler {
         }
 
         @Override
-        public void close() throws Exception {
-            channel.close();
+        public void close() throws IOException {
+            try {
+                channel.close();
+            } catch (Exception e) {
+                throw new IOException("Cannot close the channel", e);
+            }
         }
     }
 }

@@ -152,7 +152,8 @@ class LastRequestsTest {
 
     /** Returns after one response, as a client has that of ApiVersions. */
     private TestClient connect() throws IOException, GeneralSecurityException {
-        var client = new TestClient(address, 0, protocol.equals(PLAINTEXT) ? null : certificate().clients(protocol));
+        var client = new TestClient(
+                address, 0, protocol.equals(PLAINTEXT) ? null : certificate().clients(protocol));
         client.socket().setTcpNoDelay(true);
         client.send(ApiKeys.HEARTBEAT, 4, 0, new HeartbeatRequestData());
         client.receive(ApiKeys.HEARTBEAT, 4, new HeartbeatResponseData());

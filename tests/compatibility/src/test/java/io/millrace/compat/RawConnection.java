@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,10 +25,12 @@ import org.apache.kafka.common.requests.RequestUtils;
 /** Sends single requests over a socket, without the retries and validation of a Kafka client. */
 public final class RawConnection implements AutoCloseable {
     private static final int TIMEOUT_MS = 60_000;
+    private static final String CLIENT_ID = "raw";
 
     private final Socket socket;
     private final DataInputStream in;
     private int correlationId;
+    private String clientId = CLIENT_ID;
 
     public RawConnection(int port) throws IOException {
         this(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
@@ -79,6 +82,17 @@ public final class RawConnection implements AutoCloseable {
             throw new IOException(
                     "Response has correlation id " + header.correlationId() + ", expected " + correlationId);
         }
+        return decode(key, version, body);
+    }
+
+    /** Reads the next response, of requests that were sent with {@link #sendOnly}. */
+    public ApiMessage receive(ApiKeys key, short version) throws IOException {
+        var body = receive();
+        new ResponseHeaderData().read(new ByteBufferAccessor(body), key.responseHeaderVersion(version));
+        return decode(key, version, body);
+    }
+
+    private static ApiMessage decode(ApiKeys key, short version, ByteBuffer body) throws IOException {
         var response = key.messageType.newResponse();
         response.read(new ByteBufferAccessor(body), version);
         if (body.hasRemaining()) {
@@ -88,15 +102,20 @@ public final class RawConnection implements AutoCloseable {
     }
 
     public void sendOnly(ApiKeys key, short version, ApiMessage request) throws IOException {
-        sendFrame(encode(key, version, request, ++correlationId));
+        sendFrame(encode(key, version, request, ++correlationId, clientId));
     }
 
     /** Encodes the header and body of a request, without the length prefix. */
     public static ByteBuffer encode(ApiKeys key, short version, ApiMessage request, int correlationId) {
+        return encode(key, version, request, correlationId, CLIENT_ID);
+    }
+
+    private static ByteBuffer encode(
+            ApiKeys key, short version, ApiMessage request, int correlationId, String clientId) {
         var header = new RequestHeaderData()
                 .setRequestApiKey(key.id)
                 .setRequestApiVersion(version)
-                .setClientId("raw")
+                .setClientId(clientId)
                 .setCorrelationId(correlationId);
         return RequestUtils.serialize(header, key.requestHeaderVersion(version), request, version);
     }
@@ -131,6 +150,30 @@ public final class RawConnection implements AutoCloseable {
     /** Reads the start of a response only. */
     public void skip(int bytes) throws IOException {
         in.skipNBytes(bytes);
+    }
+
+    /** Waits for the start of a response, and returns whether it has come in time. The connection is of no further use. */
+    public boolean awaitResponse(int timeoutMs) throws IOException {
+        socket.setSoTimeout(timeoutMs);
+        try {
+            in.readInt();
+            return true;
+        } catch (SocketTimeoutException _) {
+            return false;
+        }
+    }
+
+    /** Sends the end of the stream, and waits until the broker closes the connection without another response. */
+    public void closeOutputAndAwaitClose() throws IOException {
+        socket.shutdownOutput();
+        if (in.read() >= 0) {
+            throw new IOException("The broker has sent a response instead of closing the connection");
+        }
+    }
+
+    /** Sets the client id of further requests. */
+    public void clientId(String id) {
+        clientId = id;
     }
 
     public void timeoutMs(int timeoutMs) throws IOException {

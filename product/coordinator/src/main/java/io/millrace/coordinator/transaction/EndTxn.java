@@ -57,7 +57,8 @@ record EndTxn(Consumer<Transaction> markerWriter) {
             return error(end, Errors.CONCURRENT_TRANSACTIONS);
         }
         if (current.isComplete() && end.producer().equals(current.previousProducer())) {
-            // A client does not commit what it has aborted, so the coordinator has. INVALID_TXN_STATE would end a Streams application.
+            // A client does not commit what it has aborted, so the coordinator has. INVALID_TXN_STATE would end a
+            // Streams application.
             boolean isTooLate = end.commit() && current.status() == TransactionStatus.COMPLETE_ABORT;
             return isTooLate ? error(end, Errors.PRODUCER_FENCED) : repeat(current, end, now);
         }

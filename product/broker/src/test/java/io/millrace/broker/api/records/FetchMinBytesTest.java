@@ -37,7 +37,7 @@ class FetchMinBytesTest {
     private static final Map<String, String> TWO_BATCHES_IN_A_SEGMENT =
             Map.of("segment.bytes", Integer.toString(LIMIT_BYTES));
 
-    private enum Reader {
+    enum Reader {
         READ_UNCOMMITTED,
         READ_COMMITTED,
         FOLLOWER
@@ -136,8 +136,8 @@ class FetchMinBytesTest {
     private void produce(String topic, int batches) throws Exception {
         for (int i = 0; i < batches; i++) {
             var request = BrokerFixture.produceRequest(topic, 0, BrokerFixture.batch(VALUE));
-            var response =
-                    broker.send(broker.produceHandler(), VERSION, request.setAcks((short) 1), ProduceResponseData.class);
+            var response = broker.send(
+                    broker.produceHandler(), VERSION, request.setAcks((short) 1), ProduceResponseData.class);
             assertThat(BrokerFixture.partitionResponse(response).errorCode()).isZero();
         }
     }

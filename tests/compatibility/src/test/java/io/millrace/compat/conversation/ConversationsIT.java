@@ -32,8 +32,10 @@ final class ConversationsIT {
     private static final long FIRST_SEED = ApacheKafkaAnswers.isLive() ? Long.getLong("compat.seed", 1) : 1;
     private static final int SEEDS = Integer.getInteger("compat.conversations", RECORDED_SEEDS);
 
+    private static final Duration SHORT_WAIT = Duration.ofMillis(150);
+
     /** A recording cannot be asked again, so it must not take a slow answer for a wait. */
-    private static final Duration SHORT_WAIT = Duration.ofMillis(ApacheKafkaAnswers.RECORDS ? 3000 : 150);
+    private static final Duration KAFKA_SHORT_WAIT = ApacheKafkaAnswers.RECORDS ? Duration.ofSeconds(2) : SHORT_WAIT;
 
     private static final Map<String, String> SETTINGS = Map.of(
             "log.retention.ms", "-1",
@@ -43,13 +45,13 @@ final class ConversationsIT {
             "quota.window.num", "2");
 
     /** A broker with a client for the topics and quotas. */
-    private record Side(StartedBroker broker, Admin admin) implements AutoCloseable {
-        Side(StartedBroker broker) {
-            this(broker, new JavaClients(broker.bootstrap()).admin());
+    private record Side(StartedBroker broker, Duration shortWait, Admin admin) implements AutoCloseable {
+        Side(StartedBroker broker, Duration shortWait) {
+            this(broker, shortWait, new JavaClients(broker.bootstrap()).admin());
         }
 
         List<String> hold(Conversation conversation, Set<Integer> answeredAtOnce) throws IOException {
-            return new Run(conversation, broker.port(), admin, new Transcript(answeredAtOnce, SHORT_WAIT)).perform();
+            return new Run(conversation, broker.port(), admin, new Transcript(answeredAtOnce, shortWait)).perform();
         }
 
         @Override
@@ -65,14 +67,14 @@ final class ConversationsIT {
 
     ConversationsIT() throws Exception {
         kafka = new ApacheKafkaAnswers<>(
-                "conversations", () -> new Side(StartedBroker.startOracle("oracle", SETTINGS)));
+                "conversations", () -> new Side(StartedBroker.startOracle("oracle", SETTINGS), KAFKA_SHORT_WAIT));
         var settings = new HashMap<>(SETTINGS);
         settings.put("deleted.topic.retention.ms", "0");
         String launcher = System.getProperty("compat.launcher");
         if (launcher != null) {
             settings.put("launcher", launcher);
         }
-        tested = new Side(StartedBroker.start("conversations", settings));
+        tested = new Side(StartedBroker.start("conversations", settings), SHORT_WAIT);
     }
 
     @AfterAll

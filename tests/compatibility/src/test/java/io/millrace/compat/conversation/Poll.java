@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * A consumer sends one fetch. The number of batches in the response is not compared: each broker may send fewer than fit.
@@ -33,7 +34,9 @@ record Poll(ConsumerSettings settings, Position position, long seed, int arrivin
 
     @Override
     public void perform(Run run, String clientId) throws IOException {
-        List<Long> ends = run.endOffsets();
+        // Only Millrace lets a fetch behind the last stable offset wait. The manual lists that.
+        List<Long> ends = run.offsets(
+                ListOffsetsRequest.LATEST_TIMESTAMP, settings.isolation().id());
         List<Long> offsets = offsets(run.startOffsets(), ends);
         var responses = new ArrayList<FetchResponseData>();
         try (var consumer = new Consumer(run, settings, clientId)) {
@@ -71,7 +74,7 @@ record Poll(ConsumerSettings settings, Position position, long seed, int arrivin
                         case LOG_START -> start;
                         case ANYWHERE -> anywhere;
                         case ONE_PARTITION_BEHIND -> index == behind ? anywhere : end;
-                        case LAST_RECORD -> end - 1;
+                        case LAST_RECORD -> Math.max(start, end - 1);
                         case LOG_END -> end;
                     });
         }

@@ -184,7 +184,7 @@ final class Run {
                 .setTopics(List.of(new ListOffsetsTopic().setName(topic).setPartitions(wanted)));
         var response = (ListOffsetsResponseData) ask(ApiKeys.LIST_OFFSETS, LIST_OFFSETS_VERSION, request);
         return response.topics().getFirst().partitions().stream()
-                .sorted(Comparator.comparing(ListOffsetsPartitionResponse::partitionIndex))
+                .sorted(Comparator.comparingInt(ListOffsetsPartitionResponse::partitionIndex))
                 .toList();
     }
 

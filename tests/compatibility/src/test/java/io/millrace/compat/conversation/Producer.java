@@ -6,12 +6,14 @@ import io.millrace.compat.RawConnection;
 import io.millrace.compat.conversation.Produce.Ending;
 import io.millrace.compat.conversation.ProducerSettings.Delivery;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.AddPartitionsToTxnRequestData;
@@ -100,16 +102,27 @@ final class Producer {
 
     /** Returns whether all batches were accepted. */
     private boolean exchange(RawConnection connection, List<ProduceRequestData> window) throws IOException {
-        for (var request : window) {
-            connection.sendOnly(ApiKeys.PRODUCE, settings.version(), request);
-        }
+        // A broker stops reading while its responses are not read, and one that names each invalid record can fill the
+        // socket.
+        var sent = CompletableFuture.runAsync(() -> sendAll(connection, window), Thread.ofPlatform()::start);
         boolean isAccepted = true;
         for (int i = 0; i < window.size(); i++) {
             ApiMessage response = connection.receive(ApiKeys.PRODUCE, settings.version());
             run.transcript().add("produced " + Run.outcome(response));
             isAccepted &= Run.results(response).stream().allMatch(result -> result.errorCode() == 0);
         }
+        sent.join();
         return isAccepted;
+    }
+
+    private void sendAll(RawConnection connection, List<ProduceRequestData> requests) {
+        try {
+            for (var request : requests) {
+                connection.sendOnly(ApiKeys.PRODUCE, settings.version(), request);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private ProduceRequestData request(Map<Integer, List<SimpleRecord>> records) {

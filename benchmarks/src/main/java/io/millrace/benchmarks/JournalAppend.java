@@ -91,7 +91,7 @@ public class JournalAppend {
             open.close();
         }
         var _ = JournalFile.empty(new FileDisk(), path(), ++generation, FILE_BYTES, buffer);
-        open = JournalFile.open(new FileDisk(), path(), generation, buffer);
+        open = JournalFile.open(new FileDisk(), path(), buffer);
         file = open;
         return open;
     }

@@ -9,6 +9,7 @@ import io.millrace.broker.quota.ClientQuotas;
 import io.millrace.broker.usage.ProduceStages;
 import io.millrace.network.NetworkConfig.ConnectionLimits;
 import io.millrace.network.detour.ClientDetours;
+import io.millrace.network.epoll.PausableEpoll;
 import io.millrace.network.frame.FrameAllocator;
 import io.millrace.network.frame.FrameMemory;
 import io.millrace.network.frame.FrameReader;

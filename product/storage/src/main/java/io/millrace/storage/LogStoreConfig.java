@@ -2,7 +2,8 @@ package io.millrace.storage;
 
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
-import io.millrace.storage.log.SegmentBudget;
+import io.millrace.storage.budget.SegmentBudget;
+import io.millrace.storage.journal.JournalConfig;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.system.BrokerClock;
 import java.nio.file.Path;

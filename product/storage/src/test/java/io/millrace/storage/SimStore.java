@@ -1,5 +1,6 @@
 package io.millrace.storage;
 
+import io.millrace.storage.journal.JournalConfig;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.ManualWorkers;

@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
           millrace cluster verify --topic orders --throttle 20
         Exit codes:
           0  all records are intact or repaired
-          1  damage remains, records are unreadable, or a broker was not checked completely\
+          1  records are damaged or unreadable, or a broker was not checked completely\
         """)
 final class ClusterVerifyCommand extends AdminCommand {
     private static final long POLL_MS_MIN = 50;

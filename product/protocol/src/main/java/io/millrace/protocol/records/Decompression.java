@@ -8,10 +8,13 @@ import java.io.InputStream;
 import java.lang.ref.SoftReference;
 import java.nio.ByteBuffer;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.apache.kafka.common.utils.internals.BufferSupplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.xerial.snappy.Snappy;
 import org.xerial.snappy.SnappyError;
 
@@ -20,6 +23,9 @@ final class Decompression {
     /** An LZ4 frame of a few bytes can ask for a buffer of 4 MB. The collector frees these before the heap is full. */
     private static final ThreadLocal<SoftReference<BufferSupplier>> BUFFERS =
             ThreadLocal.withInitial(() -> new SoftReference<>(BufferSupplier.create()));
+
+    private static final Logger LOG = LoggerFactory.getLogger(Decompression.class);
+    private static final AtomicBoolean REPORTED_LIBRARY = new AtomicBoolean();
 
     private Decompression() {}
 
@@ -38,6 +44,13 @@ final class Decompression {
 
     /** Decompressors throw many types of exceptions for corrupt data. */
     static CorruptRecordException failed(Exception cause) {
+        boolean lacksLibrary = Throwables.getCausalChain(cause).stream()
+                .anyMatch(each -> each instanceof LinkageError || each instanceof SnappyError);
+        if (lacksLibrary && !REPORTED_LIBRARY.getAndSet(true)) {
+            LOG.error(
+                    "Cannot load the native library of zstd or Snappy, so such batches are refused. Name a directory that allows execution with MILLRACE_JAVA_OPTS=-Djava.io.tmpdir=DIR",
+                    cause);
+        }
         Throwable root = Throwables.getRootCause(cause);
         String reason = Objects.requireNonNullElse(root.getMessage(), "the data ends too early");
         return new CorruptRecordException("The records cannot be decompressed: " + reason, cause);

@@ -105,7 +105,7 @@ final class JournalFiles {
         if (buffer == null) {
             buffer = JournalFile.buffer();
         }
-        JournalFile opened = JournalFile.open(new PatientDisk(volume.disk()), file.path(), file.generation(), buffer);
+        JournalFile opened = JournalFile.open(new PatientDisk(volume.disk()), file.path(), buffer);
         newest = opened;
         return opened;
     }

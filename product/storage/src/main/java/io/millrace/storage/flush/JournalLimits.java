@@ -1,6 +1,6 @@
 package io.millrace.storage.flush;
 
-import io.millrace.storage.JournalConfig;
+import io.millrace.storage.journal.JournalConfig;
 
 /**
  * The lengths of the journal at which something changes. They count back from its newest entry.

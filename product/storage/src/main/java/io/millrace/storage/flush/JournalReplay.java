@@ -66,7 +66,9 @@ public final class JournalReplay {
             Path path = pathOf(volume.journal(), name);
             OptionalLong generation = reader.generation(path);
             if (generation.isEmpty()) {
-                LOG.warn("{} has no valid head, and is ignored: a crash interrupted its creation", path);
+                LOG.warn(
+                        "{} has no valid head, and is ignored. A crash has interrupted its creation, or the disk has damaged it",
+                        path);
             }
             files.add(new FoundFile(path, Math.max(name, generation.orElse(name))));
         }
@@ -86,27 +88,32 @@ public final class JournalReplay {
     /** Writes all entries back. */
     public void run() throws IOException {
         Map<TopicIdPartition, Integer> discards = new HashMap<>();
-        readAll(entry -> {
-            if (entry.isDiscard()) {
-                discards.merge(entry.partition(), 1, Integer::sum);
+        var reader = new JournalReader(disk);
+        for (FoundFile file : files) {
+            long invalidBytes = reader.read(file.path(), entry -> {
+                if (entry.isDiscard()) {
+                    discards.merge(entry.partition(), 1, Integer::sum);
+                }
+            });
+            if (invalidBytes > 0) {
+                LOG.warn(
+                        "Skipping {} invalid bytes in {}. Unless a crash has interrupted their write, logs may lack records. See: millrace doctor",
+                        invalidBytes,
+                        file.path());
             }
-        });
+        }
         try (var segments = new SegmentRestore(volume, logs)) {
-            readAll(entry -> {
+            JournalReader.Sink restore = entry -> {
                 if (entry.isDiscard()) {
                     discards.computeIfPresent(entry.partition(), (_, left) -> left == 1 ? null : left - 1);
                 } else if (!discards.containsKey(entry.partition())) {
                     segments.restore(entry);
                 }
-            });
+            };
+            for (FoundFile file : files) {
+                var _ = reader.read(file.path(), restore);
+            }
             restored = segments.finish();
-        }
-    }
-
-    private void readAll(JournalReader.Sink sink) throws IOException {
-        var reader = new JournalReader(disk);
-        for (FoundFile file : files) {
-            reader.read(file.path(), sink);
         }
     }
 

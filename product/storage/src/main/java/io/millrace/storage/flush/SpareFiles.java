@@ -52,7 +52,7 @@ final class SpareFiles {
     private @Nullable ByteBuffer buffer;
 
     /** @param bytes the size of the file before its first entry */
-    record EmptyFile(Path path, long generation, long bytes) {}
+    record EmptyFile(Path path, long bytes) {}
 
     /** @param generation highest generation that was used before */
     SpareFiles(Volume volume, long generation) {
@@ -183,7 +183,7 @@ final class SpareFiles {
             buffer = DirectIo.alignedBuffer(WRITE_BYTES);
         }
         generation++;
-        return new EmptyFile(path, generation, JournalFile.empty(disk, path, generation, bytes, buffer));
+        return new EmptyFile(path, JournalFile.empty(disk, path, generation, bytes, buffer));
     }
 
     private void delete(EmptyFile file) throws IOException {

@@ -1,12 +1,15 @@
 package io.millrace.storage.journal;
 
+import io.millrace.storage.disk.CorruptFileException;
 import io.millrace.storage.disk.DirectIo;
 import io.millrace.storage.disk.Disk;
+import io.millrace.storage.disk.Reads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.concurrent.ThreadLocalRandom;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -25,17 +28,17 @@ public final class JournalFile implements AutoCloseable {
     private static final byte[] ZEROS = new byte[DirectIo.BLOCK_BYTES];
 
     private final FileChannel channel;
-    private final long generation;
+    private final long salt;
 
     /** The frame that is being filled. */
     private final ByteBuffer buffer;
 
     private boolean hasFrame;
-    private long size = JournalFormatV3.padded(JournalFormatV1.HEAD_BYTES);
+    private long size = JournalFormatV3.padded(JournalFormatV3.HEAD_BYTES);
 
-    private JournalFile(FileChannel channel, long generation, ByteBuffer buffer) {
+    private JournalFile(FileChannel channel, long salt, ByteBuffer buffer) {
         this.channel = channel;
-        this.generation = generation;
+        this.salt = salt;
         this.buffer = buffer;
     }
 
@@ -55,7 +58,9 @@ public final class JournalFile implements AutoCloseable {
     public static long empty(Disk disk, Path file, long generation, long bytes, ByteBuffer aligned) throws IOException {
         try (FileChannel channel = disk.openToWriteUncached(file)) {
             long size = channel.size();
-            aligned.clear().put(JournalFormatV3.head(generation));
+            aligned.clear()
+                    .put(JournalFormatV3.head(
+                            generation, ThreadLocalRandom.current().nextLong()));
             size = Math.max(size, write(channel, padded(aligned), 0));
             while (size < bytes) {
                 aligned.clear();
@@ -69,9 +74,19 @@ public final class JournalFile implements AutoCloseable {
         }
     }
 
-    /** Opens a file for entries, after {@link #empty} has given it this generation. */
-    public static JournalFile open(Disk disk, Path file, long generation, ByteBuffer buffer) throws IOException {
-        return new JournalFile(disk.openToWriteUncached(file), generation, buffer);
+    /** Opens a file for entries, after {@link #empty}. */
+    public static JournalFile open(Disk disk, Path file, ByteBuffer buffer) throws IOException {
+        FileChannel channel = disk.openToWriteUncached(file);
+        try {
+            buffer.clear().limit(JournalFormatV3.padded(JournalFormatV3.HEAD_BYTES));
+            if (!Reads.fully(channel, buffer, 0) || !JournalFormatV3.isHead(buffer)) {
+                throw new CorruptFileException(file, "it has lost the head that was just written");
+            }
+            return new JournalFile(channel, JournalFormatV3.salt(buffer), buffer);
+        } catch (IOException e) {
+            channel.close();
+            throw e;
+        }
     }
 
     /** Reads the bytes of an entry. */
@@ -115,8 +130,7 @@ public final class JournalFile implements AutoCloseable {
             hasFrame = false;
             int entriesStart = JournalFormatV1.FRAME_HEAD_BYTES;
             ByteBuffer entries = buffer.slice(entriesStart, buffer.position() - entriesStart);
-            buffer.putInt(0, entries.remaining())
-                    .putInt(JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(generation, entries));
+            buffer.putInt(0, entries.remaining()).putInt(JournalFormatV1.FRAME_CRC, JournalFormatV2.crc(salt, entries));
             size += write(channel, padded(buffer), size);
         }
     }

@@ -19,6 +19,10 @@ final class JournalFormatV2 {
 
     private JournalFormatV2() {}
 
+    static ByteBuffer head(long generation) {
+        return JournalFormatV1.head(VERSION, generation);
+    }
+
     static boolean isHead(ByteBuffer bytes) {
         return JournalFormatV1.isHead(bytes, VERSION);
     }

@@ -1,5 +1,6 @@
 package io.millrace.storage.journal;
 
+import io.millrace.storage.disk.DirectIo;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.Reads;
 import io.millrace.system.Crc32c;
@@ -14,8 +15,8 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the entries of journal files, up to the last valid frame of each. A frame after that was torn by a crash and never acknowledged.
- * Used by one thread.
+ * Reads the entries of journal files. A crash tears only the last frames, which were never acknowledged. So an invalid frame ends a file, unless
+ * its version allows to find valid ones behind it. Used by one thread.
  */
 public final class JournalReader {
     /** Larger than any frame of any version. */
@@ -33,9 +34,10 @@ public final class JournalReader {
         void take(JournalEntry entry) throws IOException;
     }
 
-    private record Head(long generation, boolean checksGeneration, boolean isPadded) {
+    /** @param salt what the checksum of a frame covers before its entries */
+    private record Head(long generation, OptionalLong salt, boolean isPadded) {
         int crc(ByteBuffer entries) {
-            return checksGeneration ? JournalFormatV2.crc(generation, entries) : Crc32c.of(entries);
+            return salt.isPresent() ? JournalFormatV2.crc(salt.getAsLong(), entries) : Crc32c.of(entries);
         }
 
         int taken(int bytes) {
@@ -55,40 +57,55 @@ public final class JournalReader {
         }
     }
 
-    /** Reads nothing from a file without a valid head. */
-    public void read(Path file, Sink sink) throws IOException {
+    /**
+     * Reads nothing from a file without a valid head.
+     *
+     * @return number of invalid bytes before valid frames
+     */
+    public long read(Path file, Sink sink) throws IOException {
         try (FileChannel channel = disk.openToRead(file)) {
             Head head = head(channel);
             if (head == null) {
-                return;
+                return 0;
             }
             window = (window.capacity() == 0 ? ByteBuffer.allocate(WINDOW_BYTES) : window).limit(0);
             windowStart = 0;
-            long at = head.taken(JournalFormatV1.HEAD_BYTES);
-            ByteBuffer entries = frame(channel, at, head);
-            while (entries.hasRemaining()) {
-                at += head.taken(JournalFormatV1.FRAME_HEAD_BYTES + entries.remaining());
+            long size = channel.size();
+            long skipped = 0;
+            long validEnd = head.taken(JournalFormatV1.HEAD_BYTES);
+            for (long at = validEnd; at < size; ) {
+                ByteBuffer entries = frame(channel, at, head);
+                if (entries.hasRemaining()) {
+                    skipped += at - validEnd;
+                    at += head.taken(JournalFormatV1.FRAME_HEAD_BYTES + entries.remaining());
+                    validEnd = at;
+                } else {
+                    at = head.isPadded() ? at + DirectIo.BLOCK_BYTES : size;
+                }
                 while (entries.hasRemaining()) {
                     sink.take(entry(entries));
                 }
-                entries = frame(channel, at, head);
             }
+            return skipped;
         }
     }
 
     private static @Nullable Head head(FileChannel channel) throws IOException {
-        ByteBuffer head = ByteBuffer.allocate(JournalFormatV1.HEAD_BYTES);
-        if (!Reads.fully(channel, head, 0)) {
+        ByteBuffer head = ByteBuffer.allocate(JournalFormatV3.HEAD_BYTES);
+        var _ = Reads.fully(channel, head, 0); // the heads of earlier versions are shorter
+        if (head.flip().limit() < JournalFormatV1.HEAD_BYTES) {
             return null;
         }
         long generation = JournalFormatV2.generation(head);
-        if (JournalFormatV3.isHead(head)) {
-            return new Head(generation, true, true);
+        if (JournalFormatV3.hasVersion(head)) {
+            return JournalFormatV3.isHead(head)
+                    ? new Head(generation, OptionalLong.of(JournalFormatV3.salt(head)), true)
+                    : null;
         }
         if (JournalFormatV2.isHead(head)) {
-            return new Head(generation, true, false);
+            return new Head(generation, OptionalLong.of(generation), false);
         }
-        return JournalFormatV1.isHead(head) ? new Head(generation, false, false) : null;
+        return JournalFormatV1.isHead(head) ? new Head(generation, OptionalLong.empty(), false) : null;
     }
 
     /** Returns the entries of the frame at a position. None without a valid frame. */
@@ -103,12 +120,11 @@ public final class JournalReader {
         return head.crc(entries) == crc ? entries : ByteBuffer.allocate(0);
     }
 
-    /** Returns bytes at or behind those of the last call, which become invalid. None if the file ends within them. */
+    /** Returns bytes of the file. Those of the last call become invalid. None if the file ends within them. */
     private ByteBuffer bytes(FileChannel channel, long at, int count) throws IOException {
-        if (at + count > windowStart + window.limit()) {
+        if (at < windowStart || at + count > windowStart + window.limit()) {
             windowStart = at;
             window.clear();
-            // The window is not filled up, so that an unreadable block behind the last frame does no harm.
             for (int read = 0; read >= 0 && window.position() < count; ) {
                 read = channel.read(window, at + window.position());
             }

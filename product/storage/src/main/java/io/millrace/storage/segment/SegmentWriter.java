@@ -311,7 +311,10 @@ public final class SegmentWriter {
     /** Fills a buffer with written bytes, from a position on. */
     public void read(ByteBuffer into, int from) throws IOException {
         FileChannel file = channel;
-        if (file == null || !Reads.fully(file, into, from)) {
+        boolean complete = file == null
+                ? segment.log().using(shared -> Reads.fully(shared, into, from))
+                : Reads.fully(file, into, from);
+        if (!complete) {
             throw new EOFException(segment.log().path() + " is shorter than the " + segment.sizeInBytes()
                     + " bytes that were written");
         }

@@ -2,12 +2,12 @@ package io.millrace.storage.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.storage.JournalConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
+import io.millrace.storage.journal.JournalConfig;
 import io.millrace.storage.sim.SimulatedCrash;
 import java.io.IOException;
 import java.util.ArrayList;

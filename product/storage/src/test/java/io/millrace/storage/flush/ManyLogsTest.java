@@ -2,12 +2,13 @@ package io.millrace.storage.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.storage.JournalConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
+import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
+import io.millrace.storage.journal.JournalConfig;
 import io.millrace.storage.segment.SegmentName;
 import io.millrace.storage.sim.SimFault;
 import io.millrace.storage.sim.SimOp;
@@ -150,10 +151,7 @@ class ManyLogsTest {
     void takesTheDirectoryOfflineIfAClosedFileHasLostAWrite() throws IOException {
         start(40, 1L << 30, 2);
         sim.appendTo(logs, "second");
-        for (int i = 0; i < 3; i++) {
-            sim.store().checkpoint(); // closes files
-            sim.runWorkers();
-        }
+        closeFiles();
         Path segment = SimStore.file(logs.getFirst(), 0, SegmentName.LOG);
         sim.disk().flipBit(segment, (int) sim.disk().size(segment) - 2, 0);
 
@@ -162,6 +160,28 @@ class ManyLogsTest {
         assertThat(sim.store().directories().getFirst().online()).isFalse();
         sim.kill();
         assertThat(values(0)).as("restored from the journal").containsExactly("first", "second");
+    }
+
+    @Test
+    void journalsTheRecordsOfClosedFilesWhenTheirTopicChangesToDiskDurability() throws IOException {
+        start(40, 1L << 30, 2);
+        logs.forEach(log -> log.reconfigure(TestConfigs.memory()));
+        sim.appendTo(logs, "second");
+        sim.appendTo(logs, "third");
+        closeFiles();
+
+        logs.forEach(log -> log.reconfigure(LogConfig.DEFAULTS));
+        sim.runWorkers();
+
+        assertThat(sim.store().directories().getFirst().online()).isTrue();
+        assertNothingIsLostWithThePower();
+    }
+
+    private void closeFiles() {
+        for (int i = 0; i < 3; i++) {
+            sim.store().checkpoint();
+            sim.runWorkers();
+        }
     }
 
     private void start(int count, long journalBytesMax, int openFiles) throws IOException {

@@ -99,6 +99,33 @@ class JournalFormatTest {
     }
 
     @Test
+    void readsTheFramesBehindADamagedOne() throws IOException {
+        Path file = directory.resolve("1.journal");
+        try (JournalFile journal = empty(file, 1)) {
+            add(journal, 0, 10);
+            add(journal, 1, 10_000);
+            add(journal, 2, 10);
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        bytes[3 * DirectIo.BLOCK_BYTES] ^= 1;
+        Files.write(file, bytes);
+
+        assertThat(positions(file)).containsExactly(0, 2);
+        assertThat(new JournalReader(new FileDisk()).read(file, _ -> {})).isEqualTo(3 * DirectIo.BLOCK_BYTES);
+    }
+
+    /** They would otherwise delete the file. They allocate the name before they look at anything else. */
+    @Test
+    void startsWithAValidFrameOfVersion2ThatStopsEarlierReleases() {
+        ByteBuffer head = JournalFormatV3.head(7, 123);
+        ByteBuffer entry = head.slice(26, head.getInt(18));
+
+        assertThat(JournalFormatV2.isHead(head)).isTrue();
+        assertThat(head.getInt(22)).isEqualTo(JournalFormatV2.crc(7, entry));
+        assertThat(entry.getShort(40)).isEqualTo((short) -3);
+    }
+
+    @Test
     void writesVersion3InWholeBlocks() throws IOException {
         Path file = directory.resolve("1.journal");
         try (JournalFile journal = empty(file, 7)) {
@@ -108,7 +135,7 @@ class JournalFormatTest {
 
         byte[] bytes = Files.readAllBytes(file);
         assertThat(bytes).hasSize(2 * DirectIo.BLOCK_BYTES);
-        assertThat(HexFormat.of().formatHex(bytes, 0, 14)).isEqualTo("4d4c4a4e" + "0003" + "0000000000000007");
+        assertThat(HexFormat.of().formatHex(bytes, 0, 14)).isEqualTo("4d4c4a4e" + "0002" + "0000000000000007");
         assertThat(HexFormat.of().formatHex(bytes, DirectIo.BLOCK_BYTES + 8, DirectIo.BLOCK_BYTES + 56))
                 .isEqualTo("0000000000000001" + "0000000000000002" + "00000003" + "ff".repeat(20) + "0001" + "00000000"
                         + "74" + "00");
@@ -117,7 +144,7 @@ class JournalFormatTest {
     private static JournalFile empty(Path file, long generation) throws IOException {
         ByteBuffer buffer = JournalFile.buffer();
         var _ = JournalFile.empty(new FileDisk(), file, generation, 0, buffer);
-        return JournalFile.open(new FileDisk(), file, generation, buffer);
+        return JournalFile.open(new FileDisk(), file, buffer);
     }
 
     private ByteBuffer add(JournalFile journal, int position, int bytes) throws IOException {

@@ -3,7 +3,6 @@ package io.millrace.storage.model;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.storage.CleanerConfig;
-import io.millrace.storage.JournalConfig;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogConfig.Compaction;
@@ -13,8 +12,9 @@ import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.Tiering;
+import io.millrace.storage.budget.SegmentBudget;
 import io.millrace.storage.compact.KeyOffsets;
-import io.millrace.storage.log.SegmentBudget;
+import io.millrace.storage.journal.JournalConfig;
 import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.producer.ProducerBudget;
 import io.millrace.storage.sim.ManualWorkers;

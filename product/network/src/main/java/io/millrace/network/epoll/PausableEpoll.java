@@ -1,4 +1,4 @@
-package io.millrace.network;
+package io.millrace.network.epoll;
 
 import io.netty.channel.IoEvent;
 import io.netty.channel.IoHandle;
@@ -22,10 +22,10 @@ import java.lang.reflect.Proxy;
  *
  * <p>Owned by its event loop.
  */
-record PausableEpoll(IoHandler epoll) implements IoHandler {
+public record PausableEpoll(IoHandler epoll) implements IoHandler {
     private static final EpollIoEvent WRITABLE = () -> EpollIoOps.EPOLLOUT;
 
-    static IoHandlerFactory newFactory() {
+    public static IoHandlerFactory newFactory() {
         IoHandlerFactory netty = EpollIoHandler.newFactory();
         return executor -> new PausableEpoll(netty.newHandler(executor));
     }

@@ -1,4 +1,4 @@
-package io.millrace.storage;
+package io.millrace.storage.journal;
 
 /**
  * The configuration of a log directory's journal.

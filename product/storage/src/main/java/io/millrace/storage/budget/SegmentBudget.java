@@ -1,4 +1,4 @@
-package io.millrace.storage.log;
+package io.millrace.storage.budget;
 
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateBudget.Priority;

@@ -1,4 +1,4 @@
-package io.millrace.storage.log;
+package io.millrace.storage.budget;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

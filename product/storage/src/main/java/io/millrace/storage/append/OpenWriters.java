@@ -77,7 +77,7 @@ public final class OpenWriters {
         @Override
         void run() throws IOException {
             LogState state = log().state();
-            if (state.durable().offset() < state.end().offset() || writer.hasUnflushedTransactions()) {
+            if (state.durable().offset() < state.end().offset()) {
                 log().requestFlush(); // the journal may still read the last appends from this file
             } else {
                 log().trim();

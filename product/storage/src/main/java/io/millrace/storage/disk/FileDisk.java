@@ -36,12 +36,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public FileChannel openUncached(Path file) throws IOException {
-        try {
-            return DirectIo.open(file, StandardOpenOption.READ);
-        } catch (IOException | UnsupportedOperationException e) {
-            LOG.trace("Cannot bypass the page cache for {}: {}", file, e.toString());
-            return openToRead(file);
-        }
+        return openUncachedIfPossible(file, StandardOpenOption.READ);
     }
 
     @Override
@@ -51,11 +46,16 @@ public final class FileDisk implements Disk {
 
     @Override
     public FileChannel openToWriteUncached(Path file) throws IOException {
+        return openUncachedIfPossible(
+                file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+    }
+
+    private static FileChannel openUncachedIfPossible(Path file, StandardOpenOption... options) throws IOException {
         try {
-            return DirectIo.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.CREATE);
+            return DirectIo.open(file, options);
         } catch (IOException | UnsupportedOperationException e) {
             LOG.trace("Cannot bypass the page cache for {}: {}", file, e.toString());
-            return openToWrite(file);
+            return FileChannel.open(file, options);
         }
     }
 

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -288,17 +289,18 @@ public final class ProducerLoader {
             Segment segment = segments.get(i);
             if (endOf(i) > Math.max(from, segment.baseOffset())) {
                 TransactionIndex index = segment.transactions();
+                List<AbortedRecords> missing = new ArrayList<>();
                 List<LogDamage> found = replaySegment(i, from, Long.MAX_VALUE, aborted -> {
                     if (aborted.lastOffset() >= indexFrom) {
-                        index.add(disk, aborted);
+                        missing.add(aborted);
                     }
                 });
                 if (!found.isEmpty()) {
                     segment.damage(segment.damage().with(found));
                 }
-                index.force();
+                index.add(disk, missing);
+                index.force(disk);
                 newNames |= index.takeNewName();
-                index.close();
             }
         }
         if (newNames) {
@@ -306,17 +308,12 @@ public final class ProducerLoader {
         }
     }
 
-    /** Receives the transactions that the replayed batches abort. */
-    private interface Aborts {
-        void add(AbortedRecords transaction) throws IOException;
-    }
-
     /**
      * Applies the batches of one segment from an offset on.
      *
      * @throws CorruptRecordException if a batch is damaged that consumers could read
      */
-    private void replayWhole(int index, long from, Aborts aborts) throws IOException {
+    private void replayWhole(int index, long from, Consumer<AbortedRecords> aborts) throws IOException {
         if (endOf(index) > from) {
             replaySegment(index, from, Long.MAX_VALUE, aborts);
         }
@@ -327,7 +324,8 @@ public final class ProducerLoader {
     }
 
     /** Applies the intact batches of one segment between two offsets. Returns the damage that it has found. */
-    private List<LogDamage> replaySegment(int index, long from, long to, Aborts aborts) throws IOException {
+    private List<LogDamage> replaySegment(int index, long from, long to, Consumer<AbortedRecords> aborts)
+            throws IOException {
         Segment segment = segments.get(index);
         long next = from;
         try (IntactBatches batches = IntactBatches.from(disk, segment, from, endOf(index))) {
@@ -339,7 +337,7 @@ public final class ProducerLoader {
                     replayedBytes += batch.sizeInBytes();
                     AbortedRecords aborted = apply(batch);
                     if (aborted != null) {
-                        aborts.add(aborted);
+                        aborts.accept(aborted);
                     }
                 }
             }

@@ -165,11 +165,8 @@ public final class CleanedSegment {
 
     private TransactionIndex transactions(List<AbortedRecords> aborted) throws IOException {
         TransactionIndex index = new TransactionIndex(files.file(file(directory, baseOffset, SegmentName.TXN_INDEX)));
-        for (AbortedRecords transaction : aborted) {
-            index.add(disk, transaction);
-        }
-        index.force();
-        index.close();
+        index.add(disk, aborted);
+        index.force(disk);
         return index;
     }
 

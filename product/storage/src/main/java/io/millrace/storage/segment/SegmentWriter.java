@@ -59,9 +59,7 @@ public final class SegmentWriter {
     private int closedBytes;
 
     /** State of the indexes before the first staged batch, null if no batch is staged. */
-    private @Nullable Mark beforeStaged;
-
-    private record Mark(SegmentIndexes.Mark indexes, int transactions, long transactionsChecksum) {}
+    private SegmentIndexes.@Nullable Mark beforeStaged;
 
     private SegmentWriter(Disk disk, Segment segment, long createdMs) {
         this.disk = disk;
@@ -143,10 +141,7 @@ public final class SegmentWriter {
     /** Adds a batch to the indexes. The next {@link #write} has to write it behind all others. */
     public void stage(ByteBuffer batches, int at) throws IOException {
         if (beforeStaged == null) {
-            beforeStaged = new Mark(
-                    segment.indexes().mark(),
-                    segment.transactions().entries(),
-                    segment.transactions().checksum());
+            beforeStaged = segment.indexes().mark();
         }
         int bytes = RecordBatchFormat.sizeInBytes(batches, at);
         long timestamp = RecordBatchFormat.maxTimestamp(batches, at);
@@ -171,9 +166,8 @@ public final class SegmentWriter {
     /** Writes the staged batches. They can be read when this returns. */
     public void write(ByteBuffer[] buffers, int count) throws IOException {
         Writes.fully(openChannel(), buffers, count, segment.sizeInBytes());
-        if (!aborted.isEmpty()) {
-            writeAborted();
-        }
+        segment.transactions().add(disk, aborted);
+        aborted.clear();
         dirty = true; // after the writes, so that a flush that sees it flushes all of them
         beforeStaged = null;
         recentlyUsed = true;
@@ -201,13 +195,6 @@ public final class SegmentWriter {
         }
     }
 
-    private void writeAborted() throws IOException {
-        for (AbortedRecords transaction : aborted) {
-            segment.transactions().add(disk, transaction);
-        }
-        aborted.clear();
-    }
-
     /**
      * Reverts a write that failed because the disk is full. Truncates the file and flushes it, because the appends are reported as
      * failed, and removes the staged index entries.
@@ -224,7 +211,7 @@ public final class SegmentWriter {
             firstTimestampMs = UNKNOWN;
         }
         if (beforeStaged != null) {
-            segment.indexes().revertTo(beforeStaged.indexes);
+            segment.indexes().revertTo(beforeStaged);
             beforeStaged = null;
         }
         aborted.clear();
@@ -238,8 +225,8 @@ public final class SegmentWriter {
                 SegmentRecovery.truncateDurably(file, segment.sizeInBytes());
                 tail.removed();
             }
-            if (beforeStaged != null) {
-                segment.transactions().revertTo(beforeStaged.transactions, beforeStaged.transactionsChecksum);
+            if (!aborted.isEmpty()) {
+                segment.transactions().removeFailedEntries(disk);
             }
         } finally {
             if (interrupted) {
@@ -326,7 +313,7 @@ public final class SegmentWriter {
             dirty = false;
             int size = segment.sizeInBytes();
             file.force(false);
-            segment.transactions().force();
+            segment.transactions().force(new PatientDisk(disk));
             requireIntact(file, flushedBytes, closedBytes);
             flushedBytes = size;
             closedBytes = 0;
@@ -395,11 +382,6 @@ public final class SegmentWriter {
         return wasUsed;
     }
 
-    /** Whether only a flush lets {@link #closeIfIdle} succeed. */
-    public boolean hasUnflushedTransactions() {
-        return segment.transactions().isDirty();
-    }
-
     /**
      * Closes the file, unless it has a preallocated tail or is being flushed. The next write or flush opens it again. Called by the writing thread.
      */
@@ -408,10 +390,8 @@ public final class SegmentWriter {
             return;
         }
         try {
-            if (!hasUnflushedTransactions()) {
-                closedBytes = dirty ? segment.sizeInBytes() : 0;
-                closeFiles();
-            }
+            closedBytes = dirty ? segment.sizeInBytes() : 0;
+            closeFile();
         } finally {
             forcing.unlock();
         }
@@ -437,23 +417,22 @@ public final class SegmentWriter {
         segment.indexes().force(new PatientDisk(disk));
     }
 
-    /** Closes the files for good. Later flushes do nothing. */
+    /** Closes the file for good. Later flushes do nothing. */
     public void close() throws IOException {
         forcing.lock();
         try {
             dirty = false;
-            closeFiles();
+            closeFile();
         } finally {
             forcing.unlock();
         }
     }
 
-    private void closeFiles() throws IOException {
+    private void closeFile() throws IOException {
         FileChannel file = channel;
         if (file != null) {
             channel = null;
             file.close();
         }
-        segment.transactions().close();
     }
 }

@@ -5,14 +5,16 @@ import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.disk.SharedFile;
+import io.millrace.storage.disk.Writes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.zip.CRC32C;
-import org.apache.kafka.common.utils.Utils;
-import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The aborted transactions whose markers are in one segment, sorted by the offsets of the markers. Uses Kafka's format, big-endian.
@@ -26,12 +28,14 @@ import org.jspecify.annotations.Nullable;
  * 26  8  last stable offset after the marker
  * </pre>
  *
- * The thread that appends adds entries. The flusher thread flushes them with the segment's batches. Any thread reads.
+ * The thread that appends adds entries. The flusher thread flushes them with the segment's batches. Any thread reads. The file is open for
+ * writing only during a call, because one transaction can abort in more partitions than the process may have open files.
  */
 public final class TransactionIndex {
     /** No index has this {@link #checksum}. */
     public static final long UNKNOWN_CHECKSUM = -1;
 
+    private static final Logger LOG = LoggerFactory.getLogger(TransactionIndex.class);
     private static final short VERSION = 0;
     private static final int PRODUCER_ID = 2;
     private static final int FIRST_OFFSET = 10;
@@ -43,7 +47,6 @@ public final class TransactionIndex {
     private volatile SharedFile file;
     private volatile int entries;
     private volatile long checksum;
-    private volatile @Nullable FileChannel channel;
     private volatile boolean dirty;
     private volatile boolean created;
 
@@ -152,31 +155,29 @@ public final class TransactionIndex {
         }
     }
 
-    /** Adds a transaction whose marker is behind those of all entries. */
-    public void add(Disk disk, AbortedRecords transaction) throws IOException {
+    /** Adds transactions whose markers are behind those of all entries. After a failure, the file needs {@link #removeFailedEntries}. */
+    public void add(Disk disk, List<AbortedRecords> transactions) throws IOException {
+        if (transactions.isEmpty()) {
+            return;
+        }
         int before = entries;
-        FileChannel open = channel;
-        if (open == null) {
+        ByteBuffer bytes = bytes(transactions);
+        try (FileChannel open = disk.openToWrite(file.path())) {
             if (before == 0) {
                 created = true;
             }
-            open = disk.openToWrite(file.path());
-            open.position((long) before * ENTRY);
-            channel = open;
+            Writes.fully(open, new ByteBuffer[] {bytes}, 1, (long) before * ENTRY);
         }
-        ByteBuffer bytes = bytes(transaction);
-        Utils.writeFully(open, bytes);
         dirty = true;
         long sum = checksum + checksumOf(bytes);
         checksum = sum;
-        entries = before + 1;
+        entries = before + transactions.size();
     }
 
     /** Replaces all entries of a finished segment's index. A concurrent reader can fail, or still get the old entries. */
     public synchronized void replace(List<AbortedRecords> all) throws IOException {
-        ByteBuffer contents = ByteBuffer.allocate(all.size() * ENTRY);
-        all.forEach(transaction -> contents.put(bytes(transaction)));
-        file = file.replaceBy(contents.flip());
+        ByteBuffer contents = bytes(all);
+        file = file.replaceBy(contents);
         entries = all.size();
         checksum = checksumOf(contents);
     }
@@ -186,43 +187,38 @@ public final class TransactionIndex {
         file.retire();
     }
 
-    int entries() {
-        return entries;
-    }
-
-    /** Removes the entries behind the first ones, and flushes. Called by the thread that appends. */
-    void revertTo(int kept, long keptChecksum) throws IOException {
-        checksum = keptChecksum;
-        FileChannel open = channel;
-        entries = kept;
-        if (open != null) {
-            open.truncate((long) kept * ENTRY);
-            open.position((long) kept * ENTRY);
-            open.force(true);
+    /** Removes what a failed {@link #add} has written, and flushes. Called by the thread that appends. */
+    void removeFailedEntries(Disk disk) throws IOException {
+        int size = entries * ENTRY;
+        if (disk.exists(file.path()) && disk.size(file.path()) > size) {
+            try (FileChannel open = disk.openToWrite(file.path())) {
+                SegmentRecovery.truncateDurably(open, size);
+            }
         }
     }
 
-    private static ByteBuffer bytes(AbortedRecords transaction) {
-        return ByteBuffer.allocate(ENTRY)
-                .putShort(VERSION)
-                .putLong(transaction.producerId())
-                .putLong(transaction.firstOffset())
-                .putLong(transaction.lastOffset())
-                .putLong(transaction.lastStableOffset())
-                .flip();
+    private static ByteBuffer bytes(List<AbortedRecords> transactions) {
+        ByteBuffer bytes = ByteBuffer.allocate(transactions.size() * ENTRY);
+        for (AbortedRecords transaction : transactions) {
+            bytes.putShort(VERSION)
+                    .putLong(transaction.producerId())
+                    .putLong(transaction.firstOffset())
+                    .putLong(transaction.lastOffset())
+                    .putLong(transaction.lastStableOffset());
+        }
+        return bytes.flip();
     }
 
-    /** Whether entries were added since the last {@link #force}. */
-    boolean isDirty() {
-        return dirty;
-    }
-
-    /** Flushes the entries that were added before the call. */
-    public void force() throws IOException {
-        FileChannel open = channel;
-        if (dirty && open != null) {
-            dirty = false;
+    /** Flushes the entries that were added before the call. If Linux has forgotten a failed write-back, the {@link #checksum} shows the damage. */
+    public void force(Disk disk) throws IOException {
+        if (!dirty) {
+            return;
+        }
+        dirty = false;
+        try (FileChannel open = disk.openToRead(file.path())) {
             open.force(false);
+        } catch (NoSuchFileException e) {
+            LOG.debug("{} was deleted before it was flushed", file.path(), e);
         }
     }
 
@@ -233,14 +229,6 @@ public final class TransactionIndex {
             created = false;
         }
         return wasCreated;
-    }
-
-    public void close() throws IOException {
-        FileChannel open = channel;
-        if (open != null) {
-            channel = null;
-            open.close();
-        }
     }
 
     /**

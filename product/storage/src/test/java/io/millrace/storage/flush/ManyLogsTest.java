@@ -2,6 +2,8 @@ package io.millrace.storage.flush;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.storage.Batches;
+import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.OpenFileLimits;
 import io.millrace.storage.PartitionLog;
@@ -175,6 +177,20 @@ class ManyLogsTest {
 
         assertThat(sim.store().directories().getFirst().online()).isTrue();
         assertNothingIsLostWithThePower();
+    }
+
+    @Test
+    void keepsNoFileOpenForAbortedTransactions() throws IOException {
+        start(40, 1L << 30, 512);
+        logs.forEach(log -> sim.append(log, Batches.transactional(7, 0, "aborted")));
+        int before = sim.disk().takeOpenFilesMax();
+
+        logs.forEach(log -> sim.append(log, Batches.marker(7, 0, false), LogAppend.Origin.COORDINATOR));
+
+        assertThat(sim.disk().takeOpenFilesMax()).isLessThanOrEqualTo(before + 2);
+        sim.losePower();
+        assertThat(sim.logs(40, LogConfig.DEFAULTS))
+                .allSatisfy(log -> assertThat(log.abortedTransactions(0, 3)).hasSize(1));
     }
 
     private void closeFiles() {

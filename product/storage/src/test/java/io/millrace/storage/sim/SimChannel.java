@@ -125,6 +125,6 @@ final class SimChannel extends FileChannel {
 
     @Override
     protected void implCloseChannel() {
-        // there is nothing to release
+        disk.closed();
     }
 }

@@ -35,6 +35,8 @@ public final class SimDisk implements Disk {
     private boolean shortWrites;
     private boolean outdated;
     private boolean congested;
+    private int openFiles;
+    private int openFilesMax;
     private Consumer<Path> onFlush = _ -> {};
     private LongConsumer onForceRange = _ -> {};
 
@@ -284,7 +286,7 @@ public final class SimDisk implements Disk {
     @Override
     public FileChannel openToRead(Path file) throws IOException {
         operate(SimOp.OPEN, file);
-        return new SimChannel(this, file, file(file));
+        return open(file);
     }
 
     @Override
@@ -296,7 +298,24 @@ public final class SimDisk implements Disk {
         } else {
             operate(SimOp.OPEN, file);
         }
-        return new SimChannel(this, file, file(file));
+        return open(file);
+    }
+
+    private FileChannel open(Path file) throws IOException {
+        var channel = new SimChannel(this, file, file(file));
+        openFilesMax = Math.max(openFilesMax, ++openFiles);
+        return channel;
+    }
+
+    void closed() {
+        openFiles--;
+    }
+
+    /** Returns the highest number of files that were open at once since the last call. */
+    public int takeOpenFilesMax() {
+        int max = openFilesMax;
+        openFilesMax = openFiles;
+        return max;
     }
 
     /** Has the faults of a flush. */

@@ -118,6 +118,9 @@ class UnreadableBatchCommandsTest {
                         "{\"type\":\"unreadable\",\"topic\":\"ledger\",\"partition\":0,\"firstOffset\":1,\"lastOffset\":4,");
         assertThat(commands.run("topic give-up ledger --execute")).contains("No damaged records are known");
 
+        commands.run("config set cleanup.policy=compact --topic ledger");
+        assertThat(commands.run(ExitCode.FAILED, "topic purge ledger")).contains("cleanup.policy=compact,delete");
+        commands.run("config set cleanup.policy=compact,delete retention.ms=-1 retention.bytes=-1 --topic ledger");
         commands.run("topic purge ledger");
         assertThat(commands.run("cluster verify --topic ledger")).contains("All records are intact.");
     }

@@ -2,6 +2,7 @@ package io.millrace.cli.topic;
 
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.LogOffsets;
 import java.util.List;
@@ -12,6 +13,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -52,10 +54,7 @@ final class TopicPurgeCommand extends AdminCommand {
                 before == null ? new StartPoint.End() : new StartPoint.Time(PointOption.parseTime("--before", before)),
                 client,
                 this::warn);
-        await(admin.deleteRecords(firstKept.entrySet().stream()
-                        .collect(Collectors.toMap(
-                                Map.Entry::getKey, kept -> RecordsToDelete.beforeOffset(kept.getValue()))))
-                .all());
+        deleteRecords(admin, firstKept);
         // Transaction markers and gaps from compaction have offsets too, so there can be fewer records.
         long offsets = partitions.stream()
                 .mapToLong(each -> Math.max(0, firstKept.getOrDefault(each, 0L) - starts.getOrDefault(each, 0L)))
@@ -66,5 +65,21 @@ final class TopicPurgeCommand extends AdminCommand {
                 topic,
                 "deletedRecords",
                 offsets);
+    }
+
+    private void deleteRecords(Admin admin, Map<TopicPartition, Long> firstKept) {
+        try {
+            await(admin.deleteRecords(firstKept.entrySet().stream()
+                            .collect(Collectors.toMap(
+                                    Map.Entry::getKey, kept -> RecordsToDelete.beforeOffset(kept.getValue()))))
+                    .all());
+        } catch (PolicyViolationException e) {
+            throw CliException.failed(
+                    "Cannot purge topic " + topic
+                            + ", because its cleanup.policy lacks 'delete'. A purge would also delete"
+                            + " the current values of keys. To allow that, run 'millrace config set cleanup.policy=compact,delete"
+                            + " retention.ms=-1 retention.bytes=-1 --topic " + topic + "'.",
+                    e);
+        }
     }
 }

@@ -20,7 +20,7 @@ import org.apache.kafka.common.record.internal.RecordBatch;
  * that keeps all of its records stays byte for byte. Reads the records twice instead of holding them in memory. Used by one
  * thread.
  */
-record BatchRewriter(RecordRetention rules) {
+record BatchRewriter(RecordRetention rules, CleanerScan scan) {
 
     /** The result of the first pass over a batch's records. */
     private static final class Kept {
@@ -40,7 +40,9 @@ record BatchRewriter(RecordRetention rules) {
      */
     void rewrite(BatchCursor batch, ByteBuffer header, CleanedSegment target) throws IOException {
         rules.enter(header);
-        Kept kept = rules.removesAll() ? new Kept() : batch.readRecords(records -> select(header, records));
+        Kept kept = rules.removesAll()
+                ? new Kept()
+                : scan.readRecords(batch, records -> select(header, records)).orElseGet(Kept::new);
         int count = RecordBatchFormat.recordCount(header, 0);
         if (kept.indexes.isEmpty()) {
             if (!rules.removesEmpty()) {

@@ -60,7 +60,7 @@ final class CleanerRun {
         this.range = range;
         this.config = config;
         this.throttle = throttle;
-        this.scan = new CleanerScan(throttle);
+        this.scan = new CleanerScan(throttle, log.state().logStartOffset());
         this.lastRecords = log.lastRecords();
     }
 
@@ -159,11 +159,14 @@ final class CleanerRun {
         long retentionMs = range.config().keepsTombstones()
                 ? Long.MAX_VALUE
                 : range.config().deleteRetentionMs();
-        return new BatchRewriter(new RecordRetention(
-                keys,
-                transactions,
-                List.of(last, lastCommitted),
-                new RecordRetention.Times(volume.nowMs(), volume.expiryMs(), retentionMs, range.committedEnd())));
+        return new BatchRewriter(
+                new RecordRetention(
+                        keys,
+                        transactions,
+                        List.of(last, lastCommitted),
+                        new RecordRetention.Times(
+                                volume.nowMs(), volume.expiryMs(), retentionMs, range.committedEnd())),
+                scan);
     }
 
     /** Groups the segments before an offset, so that compaction does not leave many small ones. */

@@ -6,13 +6,19 @@ import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.segment.Segment;
+import io.millrace.system.IoFunction;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads segments for compaction, within the limit of a {@link CleanerThrottle}. Used by one thread. */
-record CleanerScan(CleanerThrottle throttle) {
+record CleanerScan(CleanerThrottle throttle, long logStartOffset) {
+    private static final Logger LOG = LoggerFactory.getLogger(CleanerScan.class);
 
     /** Receives batches in their order. Returns whether it needs more. */
     interface Visitor {
@@ -72,6 +78,19 @@ record CleanerScan(CleanerThrottle throttle) {
                 : RecordBatchFormat.copyHeader(cursor.header(), cursor.headerIndex());
     }
 
+    /** Empty for an unreadable batch before the log start. The first segment can still have one, which must not end compaction for good. */
+    <T> Optional<T> readRecords(BatchCursor batch, IoFunction<RecordStream, T> reader) throws IOException {
+        try {
+            return Optional.of(batch.readRecords(reader));
+        } catch (CorruptRecordException | InvalidRecordException e) {
+            if (batch.lastOffset() >= logStartOffset) {
+                throw e;
+            }
+            LOG.debug("The deleted batch at offset {} is unreadable", batch.baseOffset(), e);
+            return Optional.empty();
+        }
+    }
+
     /** Collects the keys of the records in a range of offsets, until the map is full. */
     void collectKeys(SegmentList segments, long from, long to, List<AbortedRecords> aborted, KeyOffsets keys)
             throws IOException {
@@ -91,8 +110,9 @@ record CleanerScan(CleanerThrottle throttle) {
         }
     }
 
-    private static boolean addKeys(BatchCursor batch, boolean hasKeys, long from, KeyOffsets keys) throws IOException {
-        if (hasKeys && !batch.readRecords(records -> addKeys(records, from, keys))) {
+    private boolean addKeys(BatchCursor batch, boolean hasKeys, long from, KeyOffsets keys) throws IOException {
+        if (hasKeys
+                && !readRecords(batch, records -> addKeys(records, from, keys)).orElse(true)) {
             return false;
         }
         if (batch.lastOffset() >= from) {

@@ -13,8 +13,10 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -52,14 +54,14 @@ public final class LogCleaner {
     /** Time of the last {@link #cleanIfDue} that had an effect. Guarded by {@link #changing}. */
     private long lastCleanNanos = System.nanoTime();
 
-    /** Logs that a thread compacts now. Guarded by this, as are the next sets. */
+    /** Logs that a thread compacts now. Guarded by this, as are the next two fields. */
     private final Set<TopicIdPartition> inProgress = new HashSet<>();
 
     /** Logs whose compaction has failed since the last {@link #clean}. */
     private final Set<TopicIdPartition> failedNow = new HashSet<>();
 
-    /** Logs that are not tried again until the broker is restarted. */
-    private final Set<TopicIdPartition> uncleanable = new HashSet<>();
+    /** The start offsets of logs that cannot be compacted. They are tried again when the records that are the cause may have been deleted. */
+    private final Map<TopicIdPartition, Long> uncleanable = new HashMap<>();
 
     private record Candidate(SegmentedLog log, CleanableRange range, CleanableLog cleanable) {}
 
@@ -183,12 +185,13 @@ public final class LogCleaner {
         LogState state = log.state();
         Volume volume = log.volume();
         TopicIdPartition id = log.partition();
+        uncleanable.computeIfPresent(id, (_, start) -> start == state.logStartOffset() ? start : null);
         if (!state.config().cleanup().compacts()
                 || state.refusal() != null
                 || !volume.isOnline()
                 || inProgress.contains(id)
                 || failedNow.contains(id)
-                || uncleanable.contains(id)
+                || uncleanable.containsKey(id)
                 || !state.segments().damageFrom(state.localStartOffset()).isEmpty()) {
             return null;
         }
@@ -233,8 +236,13 @@ public final class LogCleaner {
         } else if (cause instanceof IOException io) {
             failed(log, io);
         } else {
-            uncleanable.add(id);
-            LOG.error("Cannot compact {}. It is not tried again until the broker is restarted", id, cause);
+            uncleanable.put(id, log.state().logStartOffset());
+            LOG.error(
+                    "Cannot compact {}. It is tried again when its oldest records are deleted, or the broker restarts."
+                            + " 'millrace cluster verify --topic {}' finds unreadable batches",
+                    id,
+                    id.topic(),
+                    cause);
         }
     }
 
@@ -256,8 +264,8 @@ public final class LogCleaner {
         var _ = run.ready().whenComplete((done, failure) -> finished(run));
     }
 
-    /** Whether the log is not tried again until the broker is restarted. */
+    /** Whether the log is not tried again until its start offset advances. */
     public synchronized boolean isUncleanable(TopicIdPartition log) {
-        return uncleanable.contains(log);
+        return uncleanable.containsKey(log);
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.storage.compact;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.Batches;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogAppend;
@@ -34,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
+import org.apache.kafka.common.record.internal.CompressionType;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -89,6 +91,28 @@ class CompactionTest {
         store.checkpoint();
         store.clean();
         assertThat(store.lines(log)).hasSizeLessThan(all.size());
+    }
+
+    @Test
+    void resumesWhenAnUnreadableBatchIsDeleted() throws IOException {
+        CompactionStore store = new CompactionStore();
+        PartitionLog log = store.log(0);
+        ByteBuffer unreadable = Batches.keyed(store.nowMs, "key", "no gzip");
+        unreadable.put(RecordBatchFormat.ATTRIBUTES + 1, (byte) CompressionType.GZIP.id);
+        unreadable.putInt(RecordBatchFormat.CRC, RecordBatchFormat.computeCrc(unreadable, 0));
+        log.append(LogAppend.of(unreadable, 0, LogAppend.Origin.CLIENT, _ -> {}));
+        fill(store, log);
+        store.settle(log);
+        store.clean();
+        assertThat(store.store.isUncleanable(log.partition())).isTrue();
+
+        var advanced = log.advanceStart(1);
+        store.runWorkers();
+        store.clean();
+
+        assertThat(advanced).isCompletedWithValue(1L);
+        assertThat(store.store.isUncleanable(log.partition())).isFalse();
+        assertThat(store.lines(log)).hasSize(5);
     }
 
     private static void fill(CompactionStore store, PartitionLog log) {

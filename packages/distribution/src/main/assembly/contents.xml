@@ -22,6 +22,30 @@
         </includes>
       </unpackOptions>
     </dependencySet>
+    <!-- So would the libraries for compression, which then need a temporary directory that allows execution. -->
+    <dependencySet>
+      <outputDirectory>lib/native</outputDirectory>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>com.github.luben:zstd-jni</include>
+        <include>at.yawk.lz4:lz4-java</include>
+        <include>org.xerial.snappy:snappy-java</include>
+      </includes>
+      <unpack>true</unpack>
+      <unpackOptions>
+        <includes>
+          <include>**/amd64/*.so</include>
+          <include>**/x86_64/*.so</include>
+          <include>**/aarch64/*.so</include>
+        </includes>
+        <excludes>
+          <exclude>**/*BSD/**</exclude>
+          <exclude>**/*bsd/**</exclude>
+          <exclude>**/SunOS/**</exclude>
+          <exclude>**/win32/**</exclude>
+        </excludes>
+      </unpackOptions>
+    </dependencySet>
     <!-- So would DuckDB. It finds its library beside its jar. -->
     <dependencySet>
       <outputDirectory>lib</outputDirectory>

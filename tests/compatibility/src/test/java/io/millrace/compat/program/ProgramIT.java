@@ -89,6 +89,34 @@ class ProgramIT {
         }
     }
 
+    /** Such a directory fails as one does that is mounted with {@code noexec}. */
+    @Test
+    void compressesAndValidatesWithoutATemporaryDirectory(@TempDir Path directory) {
+        String millrace = Checkout.root().resolve("millrace").toString();
+        String options = "-Djava.io.tmpdir=" + directory.resolve("missing");
+        String address = "127.0.0.1:" + FreePort.next();
+        var broker = ForkedCommand.of(millrace, "start", "--listen", address, "--data", directory + "/data")
+                .environment("MILLRACE_JAVA_OPTS", options)
+                .start();
+        try {
+            await().atMost(TIMEOUT)
+                    .until(() ->
+                            !broker.process().isAlive() || broker.outSoFar().contains(address));
+            for (String codec : List.of("zstd", "snappy", "lz4")) {
+                ForkedCommand.of(millrace, "produce", "events", "--compression", codec, "--bootstrap", address)
+                        .environment("MILLRACE_JAVA_OPTS", options)
+                        .input(codec + "\n")
+                        .run()
+                        .assertSucceeded();
+            }
+            assertThat(Path.of("/proc/" + broker.process().pid() + "/maps"))
+                    .content()
+                    .contains("libzstd-jni", "libsnappyjava");
+        } finally {
+            broker.process().destroyForcibly().onExit().join();
+        }
+    }
+
     /** Creating the cache costs ten times as much as this test. All other tests run with a cache that the same script has created. */
     private static ForkedCommand withoutAotCache(String... command) {
         return ForkedCommand.of(command).environment("MILLRACE_AOT", "never");

@@ -34,6 +34,8 @@ public record PausableEpoll(IoHandler epoll) implements IoHandler {
     public IoRegistration register(IoHandle handle) throws Exception {
         Events events = new Events((EpollIoHandle) handle);
         IoRegistration registration = epoll.register(events);
+        // A class would have to declare Netty's '<T> T attachment()', which is not type-safe, and which the compiler's
+        // checks reject.
         InvocationHandler changesSubmit =
                 (_, method, arguments) -> method.getName().equals("submit")
                         ? registration.submit(events.awaited((EpollIoOps) arguments[0]))

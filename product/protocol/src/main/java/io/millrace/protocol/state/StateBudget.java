@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 public final class StateBudget {
     private static final Logger LOG = LoggerFactory.getLogger(StateBudget.class);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
-    private static final double MB = 1 << 20;
+    private static final double MB = 1e6;
 
     /** The reason for growth. Lower priorities end earlier, which leaves room for the clients that are at work already. */
     public enum Priority {

@@ -9,6 +9,7 @@ import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;
 import io.millrace.server.logging.AuditLogging;
 import io.millrace.server.logging.ConsoleLogging;
+import io.millrace.server.logging.QueuedLogOutput;
 import io.millrace.server.service.ContainerConfig;
 import io.millrace.server.service.SystemdNotification;
 import java.io.IOException;
@@ -29,6 +30,8 @@ import org.apache.kafka.common.utils.Utils;
 final class StartCommand {
     /** Stopping flushes every log. A supervisor that kills the process earlier causes no loss, only a recovery at the next start. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(60);
+
+    private static final Duration LOG_TIMEOUT = Duration.ofSeconds(2);
 
     private final PrintWriter out;
 
@@ -59,7 +62,9 @@ final class StartCommand {
 
     private void runBroker(StartOptions options, StopSignal signal) throws ExecutionException, InterruptedException {
         var stopped = new CompletableFuture<Optional<String>>();
-        try (var broker = startBroker(options)) {
+        System.setProperty(ConsoleLogging.LEVEL_PROPERTY, options.logLevel());
+        Optional<QueuedLogOutput> log = QueuedLogOutput.start();
+        try (var broker = startBroker(options, log)) {
             signal.onSignal(() -> stopped.complete(Optional.empty()));
             var _ = broker.broken().thenAccept(reason -> stopped.complete(Optional.of(reason)));
             notifySupervisor(options);
@@ -68,6 +73,7 @@ final class StartCommand {
             });
         } finally {
             AuditLogging.stop();
+            log.ifPresent(output -> output.stop(LOG_TIMEOUT));
         }
     }
 
@@ -81,12 +87,12 @@ final class StartCommand {
     }
 
     /** Starts a broker and prints the line that says it is ready. */
-    private BrokerServer startBroker(StartOptions options) {
-        System.setProperty(ConsoleLogging.LEVEL_PROPERTY, options.logLevel());
+    private BrokerServer startBroker(StartOptions options, Optional<QueuedLogOutput> log) {
         BrokerConfig config = config(options);
         try {
             AuditLogging.start(config.auditLog());
             BrokerServer broker = BrokerServer.start(config);
+            log.ifPresent(output -> output.awaitWritten(LOG_TIMEOUT)); // warnings of the start come first
             // One write, because scripts continue as soon as they see the first line.
             out.println(readyLine(config, broker)
                     + broker.clientProperties()

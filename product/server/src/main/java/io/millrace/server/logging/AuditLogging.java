@@ -12,7 +12,7 @@ import io.millrace.broker.audit.AuditLog;
 import io.millrace.server.settings.AuditSettings;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -58,13 +58,16 @@ public final class AuditLogging {
 
     private static AsyncAppender async(LoggerContext context, Path file, AuditSettings settings) {
         var appender = new AsyncAppender() {
-            private final AtomicBoolean overflowing = new AtomicBoolean();
+            private final AtomicLong lost = new AtomicLong();
 
             @Override
             protected void append(ILoggingEvent event) {
                 if (getNumberOfElementsInQueue() == 0) {
-                    overflowing.set(false);
-                } else if (getRemainingCapacity() == 0 && !overflowing.getAndSet(true)) {
+                    long lines = lost.getAndSet(0);
+                    if (lines > 0) {
+                        LoggerFactory.getLogger(AuditLogging.class).warn("{} has lost {} lines", file, lines);
+                    }
+                } else if (getRemainingCapacity() == 0 && lost.getAndIncrement() == 0) {
                     LoggerFactory.getLogger(AuditLogging.class)
                             .warn(
                                     "{} loses lines, because its disk is too slow. Set audit.log.file to a file on another disk",

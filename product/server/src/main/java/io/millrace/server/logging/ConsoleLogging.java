@@ -18,6 +18,8 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
     /** Level of Millrace's own loggers. Libraries log from WARN on; at TRACE from DEBUG on, at OFF nothing. */
     public static final String LEVEL_PROPERTY = "millrace.log.level";
 
+    static final String APPENDER = "stderr";
+
     /** The level's name in capitals; empty if there is no such level. */
     public static Optional<String> parseLevel(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
@@ -51,7 +53,7 @@ public final class ConsoleLogging extends ContextAwareBase implements Configurat
         encoder.start();
         var appender = new ConsoleAppender<ILoggingEvent>();
         appender.setContext(context);
-        appender.setName("stderr");
+        appender.setName(APPENDER);
         appender.setTarget("System.err");
         appender.setEncoder(encoder);
         appender.start();

@@ -3,6 +3,7 @@ package io.millrace.server;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.system.HostAddresses;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Optional;
@@ -42,6 +43,6 @@ record BrokerAddresses(int brokerId, Supplier<ClusterImage> image, Supplier<Opti
     }
 
     private static InetSocketAddress address(Endpoint endpoint) {
-        return new InetSocketAddress(endpoint.host(), endpoint.port());
+        return HostAddresses.OF_PROCESS.resolve(endpoint.host(), endpoint.port());
     }
 }

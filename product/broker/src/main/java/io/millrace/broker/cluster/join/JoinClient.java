@@ -5,6 +5,7 @@ import io.millrace.broker.cluster.join.JoinResponse.Refused;
 import io.millrace.broker.cluster.join.JoinResponse.Removed;
 import io.millrace.broker.cluster.join.JoinResponse.Retry;
 import io.millrace.broker.cluster.join.JoinResponse.WithoutCluster;
+import io.millrace.system.HostAddresses;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -147,6 +148,6 @@ public final class JoinClient {
     public static InetSocketAddress resolve(String address) {
         int colon = address.lastIndexOf(':');
         String host = address.substring(0, colon).replaceAll("^\\[|\\]$", "");
-        return new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
+        return HostAddresses.OF_PROCESS.resolve(host, Integer.parseInt(address.substring(colon + 1)));
     }
 }

@@ -2,13 +2,19 @@ package io.millrace.metadata.ratis;
 
 import io.millrace.metadata.local.CorruptMetadataException;
 import io.millrace.metadata.ratis.peer.HandshakeRejection;
+import io.millrace.metadata.ratis.peer.OlderCopies;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.peer.PeerPosition;
+import io.millrace.metadata.ratis.peer.PositionVerdict;
 import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.AppliedStateListener;
+import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.metadata.ratis.state.QuorumView;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,7 +30,12 @@ final class ConfirmedPositions implements PeerNetwork.PositionCheck {
     private final AppliedStateListener listener;
     private final AtomicLong rejectionsAsLeader = new AtomicLong();
 
-    ConfirmedPositions(Supplier<QuorumRole> role, Supplier<AppliedState> applied, AppliedStateListener listener) {
+    /** Guarded by its own lock. */
+    private final OlderCopies olderCopies;
+
+    ConfirmedPositions(
+            String self, Supplier<QuorumRole> role, Supplier<AppliedState> applied, AppliedStateListener listener) {
+        this.olderCopies = new OlderCopies(self);
         this.role = role;
         this.applied = applied;
         this.listener = listener;
@@ -42,6 +53,30 @@ final class ConfirmedPositions implements PeerNetwork.PositionCheck {
                 .positions()
                 .getOrDefault(peer, PeerPosition.NONE)
                 .max(role.get().confirmedBy(peer));
+    }
+
+    @Override
+    public PositionVerdict judge(String peer, PeerPosition stated, PeerPosition confirmed) {
+        PeerPosition own = own();
+        QuorumView view = role.get().view();
+        Set<String> voters = view.members().stream()
+                .filter(QuorumMember::isVoter)
+                .map(QuorumMember::peer)
+                .collect(Collectors.toSet());
+        PositionVerdict verdict;
+        synchronized (olderCopies) {
+            verdict = olderCopies.judge(
+                    peer,
+                    stated,
+                    confirmed,
+                    new OlderCopies.Quorum(own, view.leader().isPresent(), voters));
+        }
+        if (verdict == PositionVerdict.EXCUSE) {
+            LOG.warn(
+                    "Most voters run on older copies of their data directories, as after a restore from snapshots. This broker has the"
+                            + " newest metadata, so the cluster continues with them. Records that no copy has are lost");
+        }
+        return verdict;
     }
 
     /**

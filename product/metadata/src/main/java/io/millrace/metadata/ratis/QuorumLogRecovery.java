@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
@@ -62,6 +63,7 @@ final class QuorumLogRecovery {
         try (FileChannel lock =
                 FileChannel.open(group.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             acquire(lock, metaDirectory);
+            setAsideStaleSegments(group);
             truncateTornWrite(group);
             DurableFileNames.flushTree(group, flusher);
             flusher.flush(RatisProperties.storage(metaDirectory));
@@ -78,6 +80,17 @@ final class QuorumLogRecovery {
                                 + " is in use by another process. Stop the broker that runs on this data directory, or choose another");
             }
             LockSupport.parkNanos(LOCK_PAUSE.toNanos());
+        }
+    }
+
+    private static void setAsideStaleSegments(Path group) throws IOException {
+        for (QuorumSegmentFile segment : QuorumSegmentFile.stale(group)) {
+            Path aside = group.resolve("stale-" + segment.path().getFileName());
+            LOG.warn(
+                    "{} is left from an earlier state of this directory. Moving it to {}. Copy a data directory with 'rsync --delete'",
+                    segment.path(),
+                    aside);
+            Files.move(segment.path(), aside, StandardCopyOption.REPLACE_EXISTING);
         }
     }
 

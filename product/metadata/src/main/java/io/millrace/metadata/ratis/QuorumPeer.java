@@ -73,7 +73,7 @@ final class QuorumPeer implements Closeable {
         feed = new MetadataFeed(this::voter, this::view, settings.timing().toleratedSilence());
         network = new PeerNetwork(
                 settings.peers(),
-                new ConfirmedPositions(this::role, applied, listener),
+                new ConfirmedPositions(settings.self(), this::role, applied, listener),
                 new PeerRequestHandler(this::role, feed, request -> controller.handle(request), onEvent));
         network.onDisconnect(onEvent);
         role = new QuorumRole(settings, network, applied, listener, flusher);

@@ -98,6 +98,18 @@ class QuorumLogRecoveryTest {
     }
 
     @Test
+    void setsAsideAnOpenSegmentThatWasClosedSinceTheFirstPassOfACopy() throws Exception {
+        Path closed = Files.write(open.resolveSibling("log_2-13"), written);
+        Files.write(open, first(5));
+
+        recover();
+
+        assertThat(open).doesNotExist();
+        assertThat(group.resolve("stale-log_inprogress_2")).hasBinaryContent(first(5));
+        assertThat(closed).hasBinaryContent(written);
+    }
+
+    @Test
     void truncatesGarbageAfterTheLastEntry() throws Exception {
         byte[] garbage = new byte[20_000];
         new Random(3).nextBytes(garbage);

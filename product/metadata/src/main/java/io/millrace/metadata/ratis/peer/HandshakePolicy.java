@@ -11,10 +11,15 @@ final class HandshakePolicy {
      * @param expectedPeer id of the peer that should be at this address, or empty if any peer may connect
      * @throws HandshakeRejectedException if the peers must not communicate
      */
-    static void check(PeerSettings settings, PeerPosition confirmed, Handshake other, String expectedPeer)
+    static void check(
+            PeerSettings settings,
+            PeerNetwork.PositionCheck positions,
+            PeerPosition confirmed,
+            Handshake other,
+            String expectedPeer)
             throws HandshakeRejectedException {
         Optional<HandshakeRejection> rejection =
-                checkIds(settings, other, expectedPeer).or(() -> checkPosition(other, confirmed));
+                checkIds(settings, other, expectedPeer).or(() -> checkPosition(positions, other, confirmed));
         if (rejection.isPresent()) {
             throw new HandshakeRejectedException(rejection.get());
         }
@@ -35,16 +40,24 @@ final class HandshakePolicy {
                 : wrongPeer(expectedPeer, other.from());
     }
 
-    private static Optional<HandshakeRejection> checkPosition(Handshake other, PeerPosition confirmed) {
+    private static Optional<HandshakeRejection> checkPosition(
+            PeerNetwork.PositionCheck positions, Handshake other, PeerPosition confirmed) {
         PeerPosition position = other.position();
-        if (!confirmed.isAheadOf(position)) {
+        PositionVerdict verdict = positions.judge(other.from(), position, confirmed);
+        if (verdict == PositionVerdict.ACCEPT || verdict == PositionVerdict.EXCUSE) {
             return Optional.empty();
         }
         String message = "The data directory of peer " + other.from()
                 + " is an older copy (a restored backup?): its metadata ends at entry " + position.index()
                 + " of term " + position.term() + ", but the peer has confirmed entry " + confirmed.index()
                 + " of term " + confirmed.term();
-        return Optional.of(new HandshakeRejection(HandshakeRejection.Kind.OUTDATED, message));
+        return Optional.of(
+                verdict == PositionVerdict.REJECT
+                        ? new HandshakeRejection(HandshakeRejection.Kind.OUTDATED, message)
+                        : new HandshakeRejection(
+                                HandshakeRejection.Kind.UNDECIDED,
+                                message
+                                        + ". Start all other voters. If they are lost, see 'millrace cluster recover --help'"));
     }
 
     private static Optional<HandshakeRejection> wrongPeer(String expected, String actual) {

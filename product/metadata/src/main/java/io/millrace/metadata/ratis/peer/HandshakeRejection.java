@@ -16,7 +16,9 @@ public record HandshakeRejection(Kind kind, String message) {
         /** The address belongs to another peer. */
         WRONG_PEER(1),
         /** The peer's storage lacks entries that the peer has confirmed. */
-        OUTDATED(2);
+        OUTDATED(2),
+        /** The same, but the peer tries again: the quorum has no leader, and may need it. */
+        UNDECIDED(3);
 
         private final int code;
 

@@ -1,5 +1,6 @@
 package io.millrace.metadata.ratis.peer;
 
+import io.millrace.system.HostAddresses;
 import io.millrace.system.OsError;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -231,7 +232,7 @@ final class PeerLink {
         PeerPosition confirmed = positions.confirmed(peer);
         PeerPosition own = positions.own();
         new Handshake(settings.cluster(), settings.self(), peer, own).write(frames.out());
-        HandshakePolicy.check(settings, confirmed, readHandshake(frames, own), peer);
+        HandshakePolicy.check(settings, positions, confirmed, readHandshake(frames, own), peer);
     }
 
     /** The leader goes on sending entries during a handshake, so a rejection of a position counts only if this peer is still there. */
@@ -252,7 +253,7 @@ final class PeerLink {
         int colon = address.lastIndexOf(':');
         try {
             String host = address.substring(0, Math.max(0, colon)).replaceAll("^\\[|\\]$", "");
-            return new InetSocketAddress(host, Integer.parseInt(address.substring(colon + 1)));
+            return HostAddresses.OF_PROCESS.resolve(host, Integer.parseInt(address.substring(colon + 1)));
         } catch (IllegalArgumentException e) {
             throw new IOException("Invalid address \"" + address + "\": expected HOST:PORT", e);
         }

@@ -34,6 +34,9 @@ public final class PeerNetwork implements Closeable {
         /** The position that another peer is known to have confirmed. Its storage must have reached it. */
         PeerPosition confirmed(String peer);
 
+        /** Decides about the position that a peer has stated, given an earlier result of {@link #confirmed}. */
+        PositionVerdict judge(String peer, PeerPosition stated, PeerPosition confirmed);
+
         /** Called when another peer has rejected this one's handshake. */
         void rejectedBy(String peer, HandshakeRejection rejection);
     }

@@ -138,7 +138,7 @@ final class PeerServer {
 
     private void check(FrameConnection frames, Handshake other) throws IOException {
         try {
-            HandshakePolicy.check(settings, positions.confirmed(other.from()), other, "");
+            HandshakePolicy.check(settings, positions, positions.confirmed(other.from()), other, "");
         } catch (HandshakeRejectedException e) {
             Handshake.reject(frames.out(), e.rejection());
             throw e;

@@ -1,6 +1,6 @@
 /**
  * Requests between the voters and observers of the metadata quorum, over TCP. Each connection starts with a handshake that rejects members of other clusters and
- * outdated data directories.
+ * outdated data directories, unless {@link io.millrace.metadata.ratis.peer.OlderCopies} finds that the quorum needs them.
  *
  * <pre>
  * {@link io.millrace.metadata.ratis.peer.PeerNetwork#call} -> PeerLink (one per peer, connects on demand) -> PeerRequests -> FrameConnection

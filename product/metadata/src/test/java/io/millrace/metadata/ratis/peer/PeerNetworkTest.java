@@ -60,6 +60,11 @@ class PeerNetworkTest {
         }
 
         @Override
+        public PositionVerdict judge(String peer, PeerPosition stated, PeerPosition confirmed) {
+            return confirmed.isAheadOf(stated) ? PositionVerdict.REJECT : PositionVerdict.ACCEPT;
+        }
+
+        @Override
         public PeerPosition own() {
             return own;
         }

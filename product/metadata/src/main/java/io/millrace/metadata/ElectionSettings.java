@@ -13,10 +13,15 @@ import org.jspecify.annotations.Nullable;
  * @param minInSync min.insync.replicas, or {@link MinInSyncDefault#BY_REPLICAS}
  * @param uncleanElections unclean.leader.election.enable
  * @param inMaintenance ids of brokers that lead only if no other replica can
- * @param withFullDisk ids of brokers that come even after those
+ * @param slow ids of brokers that come after those
+ * @param withFullDisk ids of brokers that come last
  */
 public record ElectionSettings(
-        int minInSync, boolean uncleanElections, Set<Integer> inMaintenance, Set<Integer> withFullDisk) {
+        int minInSync,
+        boolean uncleanElections,
+        Set<Integer> inMaintenance,
+        Set<Integer> slow,
+        Set<Integer> withFullDisk) {
     /** After a change of these keys, leaders may have to be elected. */
     public static final Set<String> KEYS =
             Set.of(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG);
@@ -29,6 +34,7 @@ public record ElectionSettings(
                 minInSync(image, image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))),
                 Boolean.parseBoolean(value(image, topic, TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)),
                 image.moves().maintenance().keySet(),
+                SlowBrokers.brokers(image),
                 FullDisks.brokers(image));
     }
 

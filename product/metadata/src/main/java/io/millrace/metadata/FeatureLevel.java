@@ -58,12 +58,15 @@ public final class FeatureLevel {
     /** The controller takes over the reassignments of a topic that is undeleted. A deletion keeps more of them. */
     public static final int RESTORED_MOVES = IDENTITIES;
 
+    /** The controller demotes a broker that is much slower than the others. */
+    public static final int SLOW_BROKERS = 11;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.
      */
     public static final int LATEST =
-            Math.clamp(Integer.getInteger("millrace.feature.level", IDENTITIES), SINGLE_NODE, IDENTITIES);
+            Math.clamp(Integer.getInteger("millrace.feature.level", SLOW_BROKERS), SINGLE_NODE, SLOW_BROKERS);
 
     private FeatureLevel() {}
 

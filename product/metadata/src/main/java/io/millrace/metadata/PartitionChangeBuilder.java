@@ -233,6 +233,7 @@ public final class PartitionChangeBuilder {
                 .filter(this::canLeadCleanly)
                 .sorted(Comparator.<Integer, Boolean>comparing(damaged::contains)
                         .thenComparing(settings.withFullDisk()::contains)
+                        .thenComparing(settings.slow()::contains)
                         .thenComparing(settings.inMaintenance()::contains))
                 .findFirst()
                 .orElse(NO_LEADER);

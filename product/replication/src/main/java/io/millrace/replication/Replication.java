@@ -9,6 +9,7 @@ import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.TopicImage;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.replication.comparison.FollowerLog;
@@ -69,6 +70,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private final LogRestarts restarts;
     private final LogComparisons comparisons;
     private final PartitionServices services = new Services();
+    private final ReplicaWaits waits;
     private final ReplicationThrottle throttle = new ReplicationThrottle();
     /** The partitions for the next round of checks. Idle ones are not among them. */
     private final Queue<Partition> checked = new ConcurrentLinkedQueue<>();
@@ -79,6 +81,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     private volatile long lastRoundNanos;
 
     private volatile ClusterImage image = ClusterImage.EMPTY;
+    private volatile Set<Integer> demoted = Set.of();
     private volatile Optional<RemoteCopies> remote = Optional.empty();
     private volatile boolean closed;
 
@@ -88,6 +91,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         this.config = config;
         this.lastRoundNanos = environment.nanoTime().getAsLong();
         this.lagMaxNanos = TimeUnit.MILLISECONDS.toNanos(config.lagTimeMaxMs());
+        this.waits = new ReplicaWaits(replicas.brokerId(), () -> image, environment.nanoTime());
         this.isrUpdates =
                 new IsrUpdates(environment, () -> new AlterPartitions(replicas.brokerId(), brokerEpoch(), List.of()));
         this.repairs = new DamageRepairs(replicas.brokerId(), this::partition, environment, () -> remote);
@@ -126,6 +130,10 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         return repairs;
     }
 
+    public ReplicaWaits waits() {
+        return waits;
+    }
+
     public Replicas replicas() {
         return replicas;
     }
@@ -133,6 +141,8 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
         image = after;
+        Set<Integer> demotedBefore = demoted;
+        demoted = SlowBrokers.brokers(after);
         throttle.changed(after, delta);
         for (String name : delta.topics()) {
             TopicImage previous = before.topics().get(name);
@@ -143,6 +153,13 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
             if (topic != null) {
                 update(topic, delta.partitions().get(name));
             }
+        }
+        if (!demotedBefore.containsAll(demoted)) {
+            after.topics().values().forEach(topic -> {
+                for (int index = 0; index < topic.partitions().size(); index++) {
+                    dropDemoted(replicas.partition(topic.name(), index));
+                }
+            });
         }
     }
 
@@ -173,6 +190,14 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         } else {
             fetchers.unfollow(id);
         }
+        dropDemoted(partition);
+    }
+
+    /** Also in an idle partition, whose next append would otherwise wait for the demoted broker. */
+    private void dropDemoted(@Nullable Partition partition) {
+        if (partition != null && !demoted.isEmpty() && partition.leader() == replicas.brokerId()) {
+            checkInSync(partition, environment.nanoTime().getAsLong());
+        }
     }
 
     // ---- as leader
@@ -200,8 +225,12 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     public Errors fetched(Partition partition, int brokerId, long brokerEpoch, FollowerPosition position) {
         long nowNanos = environment.nanoTime().getAsLong();
         BrokerRegistration broker = image.brokers().get(brokerId);
-        boolean mayJoin = broker != null && broker.active() && broker.epoch() == brokerEpoch;
+        boolean mayJoin =
+                broker != null && broker.active() && broker.epoch() == brokerEpoch && !demoted.contains(brokerId);
         Errors error = partition.fetched(new FollowerFetch(brokerId, brokerEpoch, position, mayJoin), nowNanos);
+        if (error == Errors.NONE) {
+            waits.durable(partition, brokerId, position.acknowledged());
+        }
         PartitionImage current = partition.leaderAndEpoch().image();
         // Otherwise only elapsed time can change the in-sync set.
         boolean mayGrow = current.inSync().size() < current.replicas().size()
@@ -217,7 +246,8 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
                 nowNanos,
                 lastRoundNanos,
                 id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos),
-                image.brokers());
+                image.brokers(),
+                demoted);
     }
 
     private void scheduleCheck() {
@@ -337,6 +367,21 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
             if (!checksScheduled.get() && checksScheduled.compareAndSet(false, true)) {
                 scheduleCheck();
             }
+        }
+
+        @Override
+        public void writing(int bytes) {
+            waits.writing(bytes);
+        }
+
+        @Override
+        public void appended(Partition partition, long endOffset) {
+            waits.appended(partition, endOffset);
+        }
+
+        @Override
+        public void durable(Partition partition, long endOffset) {
+            waits.durable(partition, replicas.brokerId(), endOffset);
         }
 
         @Override

@@ -13,6 +13,7 @@ import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.operation.OperationDispatcher;
+import io.millrace.broker.slow.WorkSources;
 import io.millrace.broker.tiering.TieringSources;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.topics.DeletedTopicSweeper;
@@ -501,8 +502,15 @@ final class BrokerStartup {
         if (metadata.node().isMember()) {
             warmUp.finish(metadata.log()::image, metadata.brokerId());
         }
-        metadata.node().serve(storage.logDirs(), network.server());
+        metadata.node().serve(storage.logDirs(), network.server(), work(network, brokers));
         return dispatcher;
+    }
+
+    private static WorkSources work(Network network, Brokers brokers) {
+        var waits = brokers.replication().waits();
+        var traffic = network.server().traffic();
+        return new WorkSources(
+                waits::takeLongest, waits::writtenBytes, () -> traffic.receivedBytes() + traffic.sentBytes());
     }
 
     private void sweepDeletedTopics(Metadata metadata, Storage storage, ClusterActivity activity) {

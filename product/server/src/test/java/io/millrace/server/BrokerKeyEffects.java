@@ -155,6 +155,7 @@ final class BrokerKeyEffects {
                 "production");
         add("auto.repair.enable", "false", settings.andThen(AutomationSettings::repair), false);
         add("auto.repair.delay.ms", "5", settings.andThen(AutomationSettings::repairDelayNanos), 5_000_000L);
+        add("slow.broker.wait.ms", "5", config -> config.node().slowWaitMs().applyAsLong(created), 5L);
         add("auto.balance.enable", "false", settings.andThen(AutomationSettings::balance), false);
         addValue(
                 "auto.move.max.bytes.per.second",

@@ -32,6 +32,11 @@ public interface BrokerClock extends InstantSource {
         return millis();
     }
 
+    /** The time of the machine, whether it is right or not. */
+    default long machineMs() {
+        return millis();
+    }
+
     /** Monotonic time for durations within this process. It is far above 0, which can therefore stand for "long ago". */
     default long steadyMs() {
         return millis();

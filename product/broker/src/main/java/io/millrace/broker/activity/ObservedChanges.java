@@ -3,9 +3,11 @@ package io.millrace.broker.activity;
 import io.millrace.broker.activity.ActivityRows.ChangeRow;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.SlowBrokers;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -13,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records changes that need no administrative request: brokers that come and go, new topics, and automatic moves. All brokers see them, so
+ * Records changes that need no administrative request: brokers that come, go or are demoted, new topics, and automatic moves. All brokers see them, so
  * only the active one with the lowest id records them. Runs on the metadata log's thread.
  */
 record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) implements MetadataLog.ImageListener {
@@ -39,10 +41,29 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
                 history.add(row("broker", Integer.toString(broker), state));
             }
         }
+        if (delta.configs().contains(ElectionSettings.ALL_BROKERS)) {
+            addDemotions(before, after);
+        }
         after.moves()
                 .latestBatch()
                 .filter(batch -> batch.version() > before.version())
                 .ifPresent(batch -> moves.add(batch, System.currentTimeMillis()));
+    }
+
+    private void addDemotions(ClusterImage before, ClusterImage after) {
+        for (SlowBrokers.Mark mark : SlowBrokers.marks(after)) {
+            if (!SlowBrokers.isMarked(before, mark.brokerId())) {
+                history.add(row(
+                        "broker",
+                        Integer.toString(mark.brokerId()),
+                        "was demoted, because " + mark.evidence().describe()));
+            }
+        }
+        for (int broker : SlowBrokers.brokers(before)) {
+            if (!SlowBrokers.isMarked(after, broker)) {
+                history.add(row("broker", Integer.toString(broker), "is no longer demoted"));
+            }
+        }
     }
 
     /** False for a restored topic, whose request is recorded. */

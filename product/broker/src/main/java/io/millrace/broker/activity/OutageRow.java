@@ -2,10 +2,12 @@ package io.millrace.broker.activity;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.metadata.move.Outage;
 import io.millrace.metadata.move.Outage.Cause;
+import io.millrace.system.Amounts;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -14,9 +16,9 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A finding about automatic repair, balancing or maintenance, for {@code doctor}, {@code cluster status} and the console.
+ * A finding about automatic repair, balancing, maintenance or a slow broker, for {@code doctor}, {@code cluster status} and the console.
  *
- * @param kind {@link #MAINTENANCE}, {@link #OUTAGE} or {@link #HINT}
+ * @param kind {@link #MAINTENANCE}, {@link #SLOW}, {@link #OUTAGE} or {@link #HINT}
  * @param broker {@link #NO_BROKER} for a hint
  * @param state of the repair of an outage, such as {@code delay} or {@code no_space}; otherwise empty
  * @param finding a sentence without its full stop
@@ -24,6 +26,7 @@ import java.util.concurrent.TimeUnit;
  */
 public record OutageRow(String kind, int broker, String state, String finding, String action) {
     public static final String MAINTENANCE = "maintenance";
+    public static final String SLOW = "slow";
     public static final String OUTAGE = "outage";
     public static final String HINT = "hint";
     public static final int NO_BROKER = -1;
@@ -34,6 +37,7 @@ public record OutageRow(String kind, int broker, String state, String finding, S
     public static List<OutageRow> of(ClusterImage image, AutomationSettings settings) {
         List<OutageRow> rows = new ArrayList<>();
         new TreeMap<>(image.moves().maintenance()).forEach((id, sinceMs) -> rows.add(maintenance(id, sinceMs)));
+        SlowBrokers.marks(image).forEach(mark -> rows.add(slow(mark)));
         image.moves().outages().forEach(outage -> rows.add(outage(outage, settings)));
         if (!image.moves().onByDefault() && !(settings.repair() && settings.balance())) {
             rows.add(hint(image, settings));
@@ -50,6 +54,17 @@ public record OutageRow(String kind, int broker, String state, String finding, S
                         + Instant.ofEpochMilli(sinceMs).truncatedTo(ChronoUnit.SECONDS),
                 "Its replicas are not rebuilt if it is lost, and balancing rests. When you have finished, run 'millrace cluster maintenance "
                         + id + " --end'.");
+    }
+
+    private static OutageRow slow(SlowBrokers.Mark mark) {
+        return new OutageRow(
+                SLOW,
+                mark.brokerId(),
+                "",
+                "Broker " + mark.brokerId() + " is demoted, because "
+                        + mark.evidence().describe(),
+                mark.evidence().advice() + " It returns by itself when it has kept up for "
+                        + Amounts.duration(mark.returnAfterMs()) + ". Until then, stop no other broker.");
     }
 
     private static OutageRow outage(Outage outage, AutomationSettings settings) {

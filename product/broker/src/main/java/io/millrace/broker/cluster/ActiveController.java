@@ -92,6 +92,11 @@ final class ActiveController {
         voters.tick(image, nowNanos, currentTerm.isPresent() && !termChanged);
     }
 
+    /** The term in which this broker was the controller at the last {@link #tick}; empty if it was not. */
+    OptionalLong term() {
+        return term;
+    }
+
     /** See {@link ControllerTasks#restNanos}. */
     long restNanos() {
         return stepDown == null ? tasks.restNanos() : 0;

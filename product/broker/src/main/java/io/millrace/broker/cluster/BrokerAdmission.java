@@ -10,6 +10,7 @@ import io.millrace.broker.cluster.join.JoinResponse.Removed;
 import io.millrace.broker.cluster.join.JoinResponse.Retry;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.cluster.join.Succession;
+import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
@@ -38,16 +39,19 @@ final class BrokerAdmission {
     private final MetadataLog metadata;
     private final LogDirStatus logDirs;
     private final ClientControl clients;
+    private final WorkSources work;
     private final ReentrantLock lock = new ReentrantLock();
     /** Whether this broker itself is an admitted member of the cluster. Guarded by the lock. */
     private boolean selfAdmitted;
 
-    BrokerAdmission(ClusterNode node, Supplier<Socket> sockets, LogDirStatus logDirs, ClientControl clients) {
+    BrokerAdmission(
+            ClusterNode node, Supplier<Socket> sockets, LogDirStatus logDirs, ClientControl clients, WorkSources work) {
         this.node = node;
         this.sockets = sockets;
         this.metadata = node.metadata();
         this.logDirs = logDirs;
         this.clients = clients;
+        this.work = work;
         this.selfAdmitted = node.isMember();
     }
 
@@ -151,7 +155,7 @@ final class BrokerAdmission {
             String address = self.endpoints().getFirst().address();
             // Heartbeats start first. The controller would fence this broker without them, whatever happens to the next
             // step.
-            node.becomeMember(address, logDirs, clients);
+            node.becomeMember(address, logDirs, clients, work);
             StartupWait.apply(
                     metadata, node.settings().admission(identity.brokerId(), identity.directoryId(), address));
             selfAdmitted = true;

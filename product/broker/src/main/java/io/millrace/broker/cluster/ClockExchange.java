@@ -20,6 +20,9 @@ final class ClockExchange {
     private static final Logger LOG = LoggerFactory.getLogger(ClockExchange.class);
     private static final long INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(2);
 
+    /** After all clocks have jumped, as in a sleep, the controller agrees only when a majority has reported that. */
+    private static final long AFTER_JUMP_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
     /** A response that took longer may have waited anywhere, so its time is not known well enough. */
     private static final long ROUND_TRIP_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
 
@@ -34,6 +37,7 @@ final class ClockExchange {
     private long sentNanos;
     private Optional<String> lastController = Optional.empty();
     private boolean wasWrong;
+    private long changedNanos;
 
     /** @param controller sends a request to the active controller */
     ClockExchange(int brokerId, ClusterClock clock, Function<byte[], CompletableFuture<byte[]>> controller) {
@@ -57,12 +61,16 @@ final class ClockExchange {
         boolean changed = wasWrong != (errorMs != 0);
         if (changed) {
             wasWrong = errorMs != 0;
+            changedNanos = nowNanos;
             logChange(errorMs);
         }
         boolean isDue = changed
                 || !firstAnswer.isDone()
                 || !activeController.equals(lastController)
-                || nowNanos - sentNanos >= INTERVAL_NANOS;
+                || nowNanos - sentNanos
+                        >= (wasWrong && nowNanos - changedNanos < INTERVAL_NANOS
+                                ? AFTER_JUMP_INTERVAL_NANOS
+                                : INTERVAL_NANOS);
         if (started && isDue && !inFlight && activeController.isPresent()) {
             lastController = activeController;
             sentNanos = nowNanos;

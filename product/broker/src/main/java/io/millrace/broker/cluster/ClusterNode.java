@@ -5,6 +5,7 @@ import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartCheck;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.FeatureLevelRange;
@@ -83,7 +84,7 @@ public final class ClusterNode implements AutoCloseable {
         agreeOnKey(router, metadata);
         ClusterNode node =
                 new ClusterNode(settings, router, identity, metadata, witness, new StandaloneMode(identity, metadata));
-        node.guard.watch(router, isNew);
+        node.guard.watch(router, isNew, !settings.join().isEmpty());
         return node;
     }
 
@@ -241,18 +242,19 @@ public final class ClusterNode implements AutoCloseable {
     /**
      * Returns when this broker may serve clients. From then on it also admits new brokers to the cluster.
      */
-    public void serve(LogDirStatus logDirs, ClientControl clients) throws IOException {
+    public void serve(LogDirStatus logDirs, ClientControl clients, WorkSources work) throws IOException {
         if (mode instanceof MemberMode member) {
-            serve(member, logDirs, clients);
+            serve(member, logDirs, clients, work);
         }
-        router.onJoinRequest(new BrokerAdmission(this, router.clientSockets(), logDirs, clients)::answer);
+        router.onJoinRequest(new BrokerAdmission(this, router.clientSockets(), logDirs, clients, work)::answer);
     }
 
-    private void serve(MemberMode member, LogDirStatus logDirs, ClientControl clients) throws IOException {
+    private void serve(MemberMode member, LogDirStatus logDirs, ClientControl clients, WorkSources work)
+            throws IOException {
         var _ = member.replaced()
                 .thenAccept(nothing -> mustStop.complete(
                         "another process with broker id " + identity.brokerId() + " has registered in the cluster"));
-        member.serve(incarnation, logDirs, clients);
+        member.serve(incarnation, logDirs, clients, work);
     }
 
     /**
@@ -261,7 +263,8 @@ public final class ClusterNode implements AutoCloseable {
      *
      * @param address HOST:PORT where other brokers reach this one
      */
-    void becomeMember(String address, LogDirStatus logDirs, ClientControl clients) throws IOException {
+    void becomeMember(String address, LogDirStatus logDirs, ClientControl clients, WorkSources work)
+            throws IOException {
         if (!(mode instanceof MemberMode)) {
             // Without this file, the start after a crash would take the broker for a new member whose data is lost.
             new CleanShutdownFile(incarnation, PreviousRun.bootId(), false).write(settings.metaDirectory());
@@ -269,7 +272,7 @@ public final class ClusterNode implements AutoCloseable {
             mode = new MemberMode(settings, identity, metadata);
         }
         if (mode instanceof MemberMode member) {
-            serve(member, logDirs, clients);
+            serve(member, logDirs, clients, work);
         }
     }
 

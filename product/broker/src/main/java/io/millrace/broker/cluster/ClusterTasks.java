@@ -2,6 +2,9 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.load.FullDiskReporter;
 import io.millrace.broker.load.LoadReporter;
+import io.millrace.broker.slow.Demotions;
+import io.millrace.broker.slow.WorkReporter;
+import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
@@ -15,12 +18,15 @@ import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.system.BlockingPool;
+import io.millrace.system.HostAddresses;
 import io.millrace.system.RestingTimer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -45,7 +51,8 @@ final class ClusterTasks implements AutoCloseable {
     private final BrokerHeartbeats heartbeats;
     private final ClockExchange clocks;
     private final ControllerTransfer transfer;
-    private final MaintenanceHandover handover;
+    private final ControllerHandover handover;
+    private final Demotions demotions;
     private final ScheduledThreadPoolExecutor timer;
     private final RestingTimer ticks;
     /** Measures the load and plans the balancing, which would delay heartbeats. */
@@ -61,12 +68,13 @@ final class ClusterTasks implements AutoCloseable {
     /** The members whose addresses the quorum knows. */
     private PMap<Integer, ClusterMember> members = HashTreePMap.empty();
 
-    /** What reacts to log directories that fail, stall or are full, and reports the load. */
+    /** What reacts to log directories that fail, stall, are slow or are full, and reports the load. */
     private record LogDirWatch(
             FailedLogDirs failed,
             DiskProbe probe,
             StalledDiskHandler stalled,
             LoadReporter load,
+            WorkReporter work,
             FullDiskReporter full) {}
 
     ClusterTasks(int brokerId, UpgradableMetadataLog metadata, RatisMetadataLog quorum, NodeSettings settings) {
@@ -77,11 +85,13 @@ final class ClusterTasks implements AutoCloseable {
         long heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(settings.heartbeatMs());
         ControllerTasks tasks = new ControllerTasks(metadata, settings.controller(), System::nanoTime);
         controller = new ActiveController(brokerId, quorum.membership(), tasks, heartbeatNanos);
-        quorum.setControllerRequestHandler(
-                request -> ControllerRequestCodec.handle(tasks, controller::quorum, request));
+        demotions = new Demotions(metadata, settings.slowWaitMs(), System::nanoTime);
+        quorum.setControllerRequestHandler(request -> ControllerRequestCodec.readWorkReport(request)
+                .map(report -> CompletableFuture.completedFuture(demotions.receive(report)))
+                .orElseGet(() -> ControllerRequestCodec.handle(tasks, controller::quorum, request)));
         balancing = new BalanceTask(metadata, tasks, background);
         transfer = ControllerTransfer.of(brokerId, quorum.membership());
-        handover = new MaintenanceHandover(brokerId, transfer);
+        handover = new ControllerHandover(brokerId, transfer);
         timer = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name("cluster").daemon().factory());
         ticks = new RestingTimer(timer, TICK, this::tick);
@@ -101,15 +111,23 @@ final class ClusterTasks implements AutoCloseable {
     }
 
     /** Starts the tasks of a broker that serves clients. */
-    void serve(LogDirStatus status, FailedLogDirs failed, DiskProbe probe, ClientControl clients) {
+    void serve(LogDirStatus status, FailedLogDirs failed, DiskProbe probe, ClientControl clients, WorkSources sources) {
         stopWatching();
         withoutController = new ControllerLoss(clients, sessionNanos);
         latency = new ProduceLatency(clients::produceTotals, System.nanoTime());
+        var work = new WorkReporter(brokerId, sources, quorum::sendToController, System.nanoTime());
         logDirs = new LogDirWatch(
                 failed,
                 probe,
-                new StalledDiskHandler(probe::isStalled, heartbeats, transfer, metadata, clients::refuseClients),
+                new StalledDiskHandler(
+                        probe::isStalled,
+                        work::hasOutdatedLeaders,
+                        heartbeats,
+                        transfer,
+                        metadata,
+                        clients::refuseClients),
                 new LoadReporter(status::load, quorum::sendToController, background),
+                work,
                 new FullDiskReporter(brokerId, status::isAnyFull, metadata::submit, System.nanoTime()));
         status.onFault(ticks::wake);
     }
@@ -128,6 +146,7 @@ final class ClusterTasks implements AutoCloseable {
             ClusterImage image = metadata.image();
             @Nullable LogDirWatch watch = logDirs;
             if (watch != null) {
+                watch.work.tick(image, now);
                 watch.stalled.tick();
             }
             watchController(now);
@@ -136,7 +155,8 @@ final class ClusterTasks implements AutoCloseable {
                 members.values().forEach(this::updateAddress);
             }
             controller.tick(image, now);
-            handover.tick(image, now);
+            demotions.tick(image, controller.term());
+            handover.tick(image, demotions.isDemoting(brokerId), now);
             @Nullable ProduceLatency meter = latency;
             long latencyNanos = meter == null ? 0 : meter.tick(now);
             Optional<String> leader = quorum.membership().leader();
@@ -149,7 +169,7 @@ final class ClusterTasks implements AutoCloseable {
                 watch.load.tick(image, now, leader);
             }
             boolean isQuiet = leader.isPresent() && latencyNanos == 0 && areAllActive(image);
-            return watch != null && isQuiet ? restNanos(watch, now) : 0;
+            return watch != null && isQuiet && watch.work.isIdle() ? restNanos(watch, now) : 0;
         } catch (IOException | RuntimeException e) {
             LOG.atLevel(timer.isShutdown() ? Level.DEBUG : Level.WARN)
                     .setCause(e)
@@ -189,6 +209,7 @@ final class ClusterTasks implements AutoCloseable {
     }
 
     private void updateAddress(ClusterMember member) {
+        Optional.ofNullable(Utils.getHost(member.address())).ifPresent(HostAddresses.OF_PROCESS::learn);
         quorum.membership().updateAddress(RatisSettings.peerId(member.id(), member.directory()), member.address());
     }
 

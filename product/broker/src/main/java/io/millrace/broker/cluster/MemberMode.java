@@ -1,6 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
@@ -72,7 +73,7 @@ final class MemberMode implements ClusterMode {
      *
      * @param incarnation of the registration
      */
-    void serve(Uuid incarnation, LogDirStatus logDirs, ClientControl clients) throws IOException {
+    void serve(Uuid incarnation, LogDirStatus logDirs, ClientControl clients, WorkSources work) throws IOException {
         tasks.serve(
                 logDirs,
                 new FailedLogDirs(identity.brokerId(), metadata, logDirs, tasks.heartbeats()::logDirsFailed),
@@ -80,7 +81,8 @@ final class MemberMode implements ClusterMode {
                         logDirs,
                         DiskProbe.writer(settings.durable()),
                         settings.controller().sessionNanos()),
-                clients);
+                clients,
+                work);
         awaitAgreedTime(); // a broker that was the only one has not done so yet
         awaitBecomingVoter();
         StartupWait.await(

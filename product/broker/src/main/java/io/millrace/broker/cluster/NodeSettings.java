@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.controller.ControllerTasks;
@@ -9,6 +10,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 
 /**
@@ -21,6 +23,7 @@ import org.apache.kafka.common.Uuid;
  * @param heartbeatMs {@code broker.heartbeat.interval.ms}
  * @param controlledShutdown {@code controlled.shutdown.enable}
  * @param controller settings for the time in which this broker is the active controller
+ * @param slowWaitMs reads {@code slow.broker.wait.ms}
  * @param quorum timeouts of the metadata quorum
  */
 public record NodeSettings(
@@ -33,6 +36,7 @@ public record NodeSettings(
         long heartbeatMs,
         boolean controlledShutdown,
         ControllerTasks.Settings controller,
+        ToLongFunction<ClusterImage> slowWaitMs,
         RatisSettings.Timing quorum) {
     public NodeSettings {
         join = List.copyOf(join);

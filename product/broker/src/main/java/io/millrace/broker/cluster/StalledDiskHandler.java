@@ -19,6 +19,7 @@ final class StalledDiskHandler {
     private static final Logger LOG = LoggerFactory.getLogger(StalledDiskHandler.class);
 
     private final BooleanSupplier isStalled;
+    private final BooleanSupplier hasOutdatedLeaders;
     private final BrokerHeartbeats heartbeats;
     private final ControllerTransfer controller;
     private final MetadataLog metadata;
@@ -29,15 +30,18 @@ final class StalledDiskHandler {
 
     /**
      * @param isStalled whether any disk stalls
+     * @param hasOutdatedLeaders whether this broker is demoted and lacks that metadata. Clients are then refused, too
      * @param refuseClients called with true when clients must use other brokers, and with false when they may return
      */
     StalledDiskHandler(
             BooleanSupplier isStalled,
+            BooleanSupplier hasOutdatedLeaders,
             BrokerHeartbeats heartbeats,
             ControllerTransfer controller,
             MetadataLog metadata,
             Consumer<Boolean> refuseClients) {
         this.isStalled = isStalled;
+        this.hasOutdatedLeaders = hasOutdatedLeaders;
         this.heartbeats = heartbeats;
         this.controller = controller;
         this.transfers = new TransferAttempts(controller);
@@ -52,10 +56,11 @@ final class StalledDiskHandler {
             transferController(metadata.image());
         }
         heartbeats.requestFence(stalled && !stalledController);
-        if (heartbeats.isFencedAsRequested() && !refusingClients) {
+        boolean outdated = hasOutdatedLeaders.getAsBoolean();
+        if ((heartbeats.isFencedAsRequested() || outdated) && !refusingClients) {
             refusingClients = true;
             refuseClients.accept(true);
-        } else if (refusingClients && !stalled && !catchingUp) {
+        } else if (refusingClients && !stalled && !outdated && !catchingUp) {
             acceptClientsWhenCaughtUp();
         }
     }

@@ -55,22 +55,31 @@ final class StandaloneGuard {
         this.stop = stop;
     }
 
-    /** @param isNew whether the broker has started with an empty directory */
-    void watch(PeerConnectionRouter router, boolean isNew) {
-        router.expectNoQuorum(this::answerQuorumMember);
+    /**
+     * @param isNew whether the broker has started with an empty directory
+     * @param hasJoin whether its configuration names other brokers
+     */
+    void watch(PeerConnectionRouter router, boolean isNew, boolean hasJoin) {
+        router.expectNoQuorum(socket -> answerQuorumMember(socket, isNew || hasJoin));
         long trustedUntilNanos = System.nanoTime() + (isNew ? UNPROVEN_CALLS_TRUSTED.toNanos() : 0);
         router.onCallWithoutProof(caller -> calledWithoutProof(caller, trustedUntilNanos));
     }
 
-    private void answerQuorumMember(Socket socket) {
+    private void answerQuorumMember(Socket socket, boolean mayBeMeantAsMember) {
         try {
             StandaloneNode.Caller caller =
                     new StandaloneNode(identity.clusterId(), RatisSettings.peerId(identity)).reject(socket);
             if (caller.expectsThisBroker()) {
                 calledByMember(caller.peer());
+                return;
+            }
+            String who = "broker " + RatisSettings.brokerId(caller.peer()) + " of cluster " + caller.cluster()
+                    + " expects broker " + RatisSettings.brokerId(caller.expected()) + " here";
+            // A broker that has run before and has topics may just have got a free address.
+            if (mayBeMeantAsMember || metadata.image().topics().isEmpty()) {
+                calledByOtherCluster(who);
             } else {
-                calledByOtherCluster("broker " + RatisSettings.brokerId(caller.peer()) + " of cluster "
-                        + caller.cluster() + " expects broker " + RatisSettings.brokerId(caller.expected()) + " here");
+                warnOfCall(who);
             }
         } catch (IOException e) {
             LOG.debug("A connection to the metadata quorum, which this broker does not have, has failed", e);
@@ -85,7 +94,13 @@ final class StandaloneGuard {
         String who = "a broker at " + caller.getHostAddress() + ", which has another key, expects a member here";
         if (System.nanoTime() - trustedUntilNanos < 0) {
             Thread.ofPlatform().daemon().name("other-cluster").start(() -> calledByOtherCluster(who));
-        } else if (warnedOfCall.compareAndSet(false, true)) {
+        } else {
+            warnOfCall(who);
+        }
+    }
+
+    private void warnOfCall(String who) {
+        if (!isMember.getAsBoolean() && warnedOfCall.compareAndSet(false, true)) {
             LOG.warn(
                     "This broker is stand-alone, but {}. If this one should be that member, it runs with the wrong data"
                             + " directory, and that cluster lacks the records that it accepts",

@@ -8,6 +8,7 @@
  *     BrokerHeartbeats                  to the active controller
  *     ActiveController                  the controller's tasks, while this broker has that role
  *     FailedLogDirs, StalledDiskHandler move leadership away from broken disks
+ *     ControllerHandover                gives up the controller's role in maintenance, or when this broker is slow
  * </pre>
  *
  * A single broker becomes a member when the first other broker joins (BrokerAdmission).

@@ -17,9 +17,11 @@ class StalledDiskHandlerTest {
     private final CompletableFuture<ClusterImage> latest = new CompletableFuture<>();
     private boolean isController;
     private boolean stalled = true;
+    private boolean outdated;
 
     private final StalledDiskHandler handler = new StalledDiskHandler(
             () -> stalled,
+            () -> outdated,
             new BrokerHeartbeats(0, new StalledMetadataLog(), question -> new CompletableFuture<>(), () -> {}, 1, 0),
             new TestTransfer(),
             new StalledMetadataLog(),
@@ -83,6 +85,20 @@ class StalledDiskHandlerTest {
         handler.tick();
         assertThat(refusals).as("the disk works again, but the metadata is old").containsExactly(true);
         latest.complete(ClusterImage.EMPTY);
+        assertThat(refusals).containsExactly(true, false);
+    }
+
+    @Test
+    void refusesClientsWhileADemotedBrokerLacksItsNewLeaders() throws IOException {
+        stalled = false;
+        outdated = true;
+        latest.complete(ClusterImage.EMPTY);
+        handler.tick();
+        handler.tick();
+        assertThat(refusals).containsExactly(true);
+
+        outdated = false;
+        handler.tick();
         assertThat(refusals).containsExactly(true, false);
     }
 

@@ -238,6 +238,11 @@ final class ClusterStatusCommand extends AdminCommand {
                         .filter(row -> row.kind().equals(OutageRow.MAINTENANCE))
                         .map(OutageRow::broker)
                         .toList(),
+                "demoted",
+                repairs.stream()
+                        .filter(row -> row.kind().equals(OutageRow.SLOW))
+                        .map(OutageRow::broker)
+                        .toList(),
                 "repairs",
                 repairs.stream()
                         .filter(row -> row.kind().equals(OutageRow.OUTAGE))

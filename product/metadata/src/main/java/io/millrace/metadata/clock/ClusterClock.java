@@ -146,7 +146,7 @@ public final class ClusterClock implements BrokerClock {
         return last != null;
     }
 
-    /** The time of the machine, whether it is right or not. */
+    @Override
     public long machineMs() {
         return machineMs.getAsLong();
     }

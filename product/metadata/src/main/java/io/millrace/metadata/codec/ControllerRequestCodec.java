@@ -6,9 +6,11 @@ import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.QuorumState;
 import io.millrace.metadata.load.LoadReport;
+import io.millrace.metadata.slow.WorkReport;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
@@ -32,6 +34,9 @@ import org.apache.kafka.common.protocol.Errors;
  *   response      = error int32
  * 5 clock         = brokerId int32, timeMs int64, isConfirmed int8. A controller of release 1.0 or older fails it
  *   response      = hasMajority int8, timeMs int64, isAgreed int8
+ * 6 work report   = brokerId int32, isWarmingUp int8, diskBytesPerSecond int64, networkBytesPerSecond int64,
+ *                   waits [brokerId int32, ms int64], rare [brokerId int32]; from feature level 11
+ *   response      = the version of the controller's image int64 if the broker is demoted in it, otherwise -1
  * </pre>
  */
 public final class ControllerRequestCodec {
@@ -40,6 +45,7 @@ public final class ControllerRequestCodec {
     private static final int QUORUM = 3;
     private static final int LOAD_REPORT = 4;
     private static final int CLOCK = 5;
+    private static final int WORK_REPORT = 6;
     private static final int MEMBER_BYTES = 4 + 16 + 1 + 8 + 8;
 
     private ControllerRequestCodec() {}
@@ -105,6 +111,41 @@ public final class ControllerRequestCodec {
     public static Optional<MajorityTime> clockResponse(byte[] bytes) {
         MetadataReader in = new MetadataReader(ByteBuffer.wrap(bytes));
         return in.bool() ? Optional.of(new MajorityTime(in.int64(), in.bool())) : Optional.empty();
+    }
+
+    public static byte[] workReport(WorkReport report) {
+        MetadataWriter out = new MetadataWriter();
+        return out.int8(WORK_REPORT)
+                .int32(report.brokerId())
+                .bool(report.isWarmingUp())
+                .int64(report.diskBytesPerSecond())
+                .int64(report.networkBytesPerSecond())
+                .map(report.waitMs(), (id, ms) -> out.int32(id).int64(ms))
+                .list(report.rare().stream().sorted().toList(), out::int32)
+                .toBytes();
+    }
+
+    /** Decodes the result of {@link #workReport}. Empty for the other requests, which are for {@link #handle}. */
+    public static Optional<WorkReport> readWorkReport(byte[] request) {
+        MetadataReader in = new MetadataReader(ByteBuffer.wrap(request));
+        return in.int8() == WORK_REPORT
+                ? Optional.of(new WorkReport(
+                        in.int32(),
+                        in.bool(),
+                        in.int64(),
+                        in.int64(),
+                        in.map(4 + 8, in::int32, in::int64),
+                        Set.copyOf(in.list(4, in::int32))))
+                : Optional.empty();
+    }
+
+    /** Encodes the response to a work report. */
+    public static byte[] demotedInVersion(long version) {
+        return new MetadataWriter().int64(version).toBytes();
+    }
+
+    public static long workReportResponse(byte[] bytes) {
+        return new MetadataReader(ByteBuffer.wrap(bytes)).int64();
     }
 
     public static byte[] quorum() {

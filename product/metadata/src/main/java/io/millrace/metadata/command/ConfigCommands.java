@@ -11,6 +11,7 @@ import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.AgreedStore;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
@@ -57,8 +58,10 @@ final class ConfigCommands {
 
     private static boolean affectsElections(ConfigChange change) {
         return Stream.concat(change.set().keySet().stream(), change.remove().stream())
-                .anyMatch(key ->
-                        ElectionSettings.KEYS.contains(key) || MinInSyncDefault.isMark(key) || FullDisks.isMark(key));
+                .anyMatch(key -> ElectionSettings.KEYS.contains(key)
+                        || MinInSyncDefault.isMark(key)
+                        || FullDisks.isMark(key)
+                        || SlowBrokers.isMark(key));
     }
 
     /**

@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.SlowBrokers;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -51,6 +52,7 @@ final class ReplicaAssignments {
         }
         int leader = active.stream()
                 .sorted(Comparator.<Integer, Boolean>comparing(id -> FullDisks.isMarked(image, id))
+                        .thenComparing(id -> SlowBrokers.isMarked(image, id))
                         .thenComparing(image.moves()::isInMaintenance))
                 .findFirst()
                 .orElseThrow();

@@ -5,6 +5,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.balance.BalancePlan.Move;
 import io.millrace.metadata.balance.Goal;
@@ -146,7 +147,7 @@ final class AutoBalancer {
 
     private static Health health(ClusterImage image) {
         boolean isAnyFull = FullDisks.brokers(image).stream().anyMatch(image.brokers()::containsKey);
-        Health health = isAnyFull ? Health.BEHIND : Health.IN_SYNC;
+        Health health = isAnyFull || !SlowBrokers.marks(image).isEmpty() ? Health.BEHIND : Health.IN_SYNC;
         for (TopicImage topic : image.topics().values()) {
             int index = 0;
             for (PartitionImage partition : topic.partitions()) {

@@ -6,6 +6,7 @@ import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.MetadataCommand.ElectLeaders;
 import io.millrace.metadata.MetadataCommand.TopicPartitions;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.TopicImage;
 import java.util.ArrayList;
 import java.util.List;
@@ -48,6 +49,7 @@ public final class PreferredLeaderElection {
                 && !partition.isDamaged(preferred)
                 && !image.moves().isInMaintenance(preferred)
                 && !FullDisks.isMarked(image, preferred)
+                && !SlowBrokers.isMarked(image, preferred)
                 && broker != null
                 && broker.active();
     }

@@ -4,6 +4,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.Replicas;
 import java.util.ArrayList;
@@ -33,6 +34,10 @@ public record BrokerHealth(MetadataLog metadata, Replicas replicas, CompletableF
         if (broker == null || !broker.active()) {
             reasons.add("Broker " + replicas.brokerId() + " is fenced or shutting down");
         }
+        SlowBrokers.marks(image).stream()
+                .filter(mark -> mark.brokerId() == replicas.brokerId())
+                .forEach(mark -> reasons.add("Broker " + mark.brokerId() + " is demoted, because "
+                        + mark.evidence().describe()));
         List<String> partitions = new ArrayList<>();
         for (TopicImage topic : image.topics().values()) {
             for (int index = 0; index < topic.partitions().size(); index++) {

@@ -9,6 +9,7 @@ import io.millrace.broker.cluster.join.JoinRequest;
 import io.millrace.broker.cluster.join.JoinResponse;
 import io.millrace.broker.cluster.join.JoinResponse.Admitted;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
+import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
@@ -27,6 +28,7 @@ import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.local.NodeIdentity;
 import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.metadata.slow.DemotionPolicy;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.system.BlockingPool;
@@ -59,6 +61,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 @Tag("system")
 class ClusterNodeTest {
+    private static final WorkSources NO_WORK = new WorkSources(Map::of, () -> 0, () -> 0);
     private static final Uuid OTHER_DIRECTORY = new Uuid(5, 5);
     private static final Uuid TOPIC = new Uuid(7, 7);
 
@@ -93,6 +96,7 @@ class ClusterNodeTest {
                 100,
                 true,
                 new ControllerTasks.Settings(session.toNanos(), false, Long.MAX_VALUE, MoveScheduler.Settings.DISABLED),
+                _ -> DemotionPolicy.OFF,
                 RatisSettings.Timing.DEFAULTS);
     }
 
@@ -101,7 +105,7 @@ class ClusterNodeTest {
         ClusterNode node = ClusterNode.openStandalone(settings("first"), router);
         apply(node, new CreateCluster(node.identity().clusterId(), FeatureLevel.LATEST));
         register(node, JoinClient.resolve(address).getPort());
-        node.serve(new OneLogDir(), server);
+        node.serve(new OneLogDir(), server, NO_WORK);
         return node;
     }
 
@@ -207,7 +211,7 @@ class ClusterNodeTest {
         JoinRequest request = new JoinRequest(
                 new Uuid(6, 6), false, new AdmitBroker(1, OTHER_DIRECTORY, "h:1", null, FeatureLevelRange.KNOWN));
 
-        assertThat(new BrokerAdmission(node, Socket::new, new OneLogDir(), server).answer(request))
+        assertThat(new BrokerAdmission(node, Socket::new, new OneLogDir(), server, NO_WORK).answer(request))
                 .isInstanceOf(JoinResponse.Retry.class);
         node.metadata().close();
     }

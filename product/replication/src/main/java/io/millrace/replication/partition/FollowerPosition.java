@@ -10,7 +10,7 @@ package io.millrace.replication.partition;
  *     the request has none
  */
 public record FollowerPosition(int leaderEpoch, long logStartOffset, long fetchOffset, long durableOffset) {
-    long acknowledged() {
+    public long acknowledged() {
         return Math.min(fetchOffset, durableOffset);
     }
 }

@@ -4,10 +4,11 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.replication.partition.PartitionEvent.InSyncChecked;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.function.IntToLongFunction;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +113,12 @@ final class Followers {
         return null;
     }
 
+    /** Whether a follower has yet to report the records before an offset as durable. */
+    boolean lacks(int replica, long offset) {
+        Progress follower = follower(replica);
+        return follower != null && follower.durableOffset() < offset;
+    }
+
     boolean hasFollowers() {
         return !followers.isEmpty();
     }
@@ -204,40 +211,67 @@ final class Followers {
      *
      * @param logEndOffset the leader's
      * @param requiredOffset offset up to which a follower needs all records to join
-     * @param lagMaxNanos by broker id
-     * @param brokers all brokers of the cluster
      */
     @Nullable
     List<InSyncReplica> nextInSyncSet(
-            long logEndOffset,
-            long requiredOffset,
-            long nowNanos,
-            IntToLongFunction lagMaxNanos,
-            Map<Integer, BrokerRegistration> brokers) {
+            long logEndOffset, long requiredOffset, int minInSyncReplicas, InSyncChecked check) {
+        long nowNanos = check.nowNanos();
         followers.forEach(follower -> follower.expireExpectedJoin(nowNanos, JOIN_NANOS));
         if (proposalEpoch != NO_PROPOSAL) {
             return null;
         }
-        boolean differs = image.recovery().recovering();
         List<InSyncReplica> next = new ArrayList<>();
         for (int replica : image.replicas()) {
             Progress follower = follower(replica);
             if (follower == null) {
-                BrokerRegistration self = brokers.get(replica);
+                BrokerRegistration self = check.brokers().get(replica);
                 next.add(new InSyncReplica(replica, self == null ? -1 : self.epoch()));
                 continue;
             }
+            long lagMaxNanos = check.lagMaxNanos().applyAsLong(replica);
             boolean shouldBeInSync = follower.inSync()
-                    ? !follower.isLagging(logEndOffset, nowNanos, lagMaxNanos.applyAsLong(replica))
-                    : follower.isCaughtUpTo(requiredOffset, nowNanos, lagMaxNanos.applyAsLong(replica))
+                    ? !follower.isLagging(logEndOffset, nowNanos, lagMaxNanos)
+                    : follower.isCaughtUpTo(requiredOffset, nowNanos, lagMaxNanos)
                             && follower.logStartOffset() >= logStartOffset
-                            && isActive(follower, brokers);
-            differs |= shouldBeInSync != follower.inSync();
+                            && isActive(follower, check.brokers());
             if (shouldBeInSync) {
                 next.add(new InSyncReplica(replica, follower.brokerEpoch()));
             }
         }
-        return differs ? next : null;
+        for (Progress follower : followers) {
+            if (check.demoted().contains(follower.brokerId())) {
+                next = withoutIfSpare(next, follower.brokerId(), minInSyncReplicas, check.brokers());
+            }
+        }
+        return image.recovery().recovering() || !isInSyncSet(next) ? next : null;
+    }
+
+    /** A replica is needed for min.insync.replicas, and for a copy in a second rack. */
+    private List<InSyncReplica> withoutIfSpare(
+            List<InSyncReplica> inSync, int demoted, int minInSyncReplicas, Map<Integer, BrokerRegistration> brokers) {
+        List<InSyncReplica> rest = new ArrayList<>(inSync);
+        rest.removeIf(replica -> replica.brokerId() == demoted);
+        boolean isSpare = rest.size() >= MinInSyncDefault.resolve(minInSyncReplicas, image)
+                && (spansRacks(rest, brokers) || !spansRacks(inSync, brokers));
+        return isSpare ? rest : inSync;
+    }
+
+    private static boolean spansRacks(List<InSyncReplica> replicas, Map<Integer, BrokerRegistration> brokers) {
+        return replicas.stream()
+                        .map(replica -> Optional.ofNullable(brokers.get(replica.brokerId()))
+                                .map(BrokerRegistration::rack))
+                        .distinct()
+                        .count()
+                > 1;
+    }
+
+    private boolean isInSyncSet(List<InSyncReplica> replicas) {
+        for (InSyncReplica replica : replicas) {
+            if (!image.inSync().contains(replica.brokerId())) {
+                return false;
+            }
+        }
+        return replicas.size() == image.inSync().size();
     }
 
     private static boolean isActive(Progress follower, Map<Integer, BrokerRegistration> brokers) {

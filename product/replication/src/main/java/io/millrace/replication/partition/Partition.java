@@ -7,6 +7,7 @@ import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.replication.comparison.FollowerLog;
 import io.millrace.replication.comparison.LogSummary;
@@ -41,15 +42,18 @@ import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
 import io.millrace.system.SequentialTasks;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.IntToLongFunction;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.TimestampType;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -393,13 +397,20 @@ public final class Partition {
      * Proposes other in-sync replicas if a follower has caught up or fallen behind.
      *
      * @param lagMaxNanos by broker id
+     * @param demoted ids of the brokers that are in sync only if they are needed
      */
     public void checkInSync(
             long nowNanos,
             long lastRoundNanos,
             IntToLongFunction lagMaxNanos,
-            Map<Integer, BrokerRegistration> brokers) {
-        shell.handle(new InSyncChecked(nowNanos, lastRoundNanos, lagMaxNanos, brokers));
+            Map<Integer, BrokerRegistration> brokers,
+            Set<Integer> demoted) {
+        shell.handle(new InSyncChecked(nowNanos, lastRoundNanos, lagMaxNanos, brokers, demoted));
+    }
+
+    /** Whether records that were appended in a leader epoch have yet to become durable at a replica, which may be this one. */
+    public boolean isAwaiting(int brokerId, int leaderEpoch, long endOffset) {
+        return shell.query(machine -> machine.isAwaiting(brokerId, leaderEpoch, endOffset));
     }
 
     /** Whether the periodic checks have to go on. If not, {@link PartitionServices#startChecks} is called when they are needed again. */
@@ -501,5 +512,21 @@ public final class Partition {
     /** The time of day for records and markers. It is that of the cluster if the clock of this machine is wrong. */
     public long nowMs() {
         return logs.clock().millis();
+    }
+
+    /**
+     * The time of day by which a producer's batch is validated. After the machines have slept, their clocks are right for some seconds before
+     * the cluster has agreed on that. So a batch is not too new if this machine's clock allows it, as in Kafka.
+     */
+    public long nowMsFor(ByteBuffer batch) {
+        long agreedMs = nowMs();
+        TopicSettings topic = settings();
+        boolean mayBeTooNew = topic.timestampBeforeMaxMs() == Long.MAX_VALUE
+                || (batch.remaining() >= RecordBatchFormat.HEADER_SIZE
+                        && RecordBatchFormat.maxTimestamp(batch, batch.position()) - agreedMs
+                                > topic.timestampAfterMaxMs());
+        return mayBeTooNew && topic.log().timestampType() == TimestampType.CREATE_TIME
+                ? Math.max(agreedMs, logs.clock().machineMs())
+                : agreedMs;
     }
 }

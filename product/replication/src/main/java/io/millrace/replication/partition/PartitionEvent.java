@@ -9,6 +9,7 @@ import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogView;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.IntToLongFunction;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -79,9 +80,14 @@ sealed interface PartitionEvent {
      *
      * @param lastRoundNanos the last periodic check before this one, which an idle partition has missed
      * @param lagMaxNanos by broker id
+     * @param demoted ids of the brokers that are in sync only if they are needed
      */
     record InSyncChecked(
-            long nowNanos, long lastRoundNanos, IntToLongFunction lagMaxNanos, Map<Integer, BrokerRegistration> brokers)
+            long nowNanos,
+            long lastRoundNanos,
+            IntToLongFunction lagMaxNanos,
+            Map<Integer, BrokerRegistration> brokers,
+            Set<Integer> demoted)
             implements PartitionEvent {}
 
     /** The controller has rejected a proposal for good. */

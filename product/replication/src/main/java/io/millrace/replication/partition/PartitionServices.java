@@ -16,6 +16,15 @@ public interface PartitionServices {
      */
     void startChecks(Partition partition);
 
+    /** Counts the bytes of an append that goes to the log. */
+    void writing(int bytes);
+
+    /** Reports the new end of the log. Called under the log's locks. */
+    void appended(Partition partition, long endOffset);
+
+    /** Reports the new end of the log's durable records. Called under the log's locks. */
+    void durable(Partition partition, long endOffset);
+
     /** Reports that a follower has records for a full log directory. */
     void foundFullDirectory();
 

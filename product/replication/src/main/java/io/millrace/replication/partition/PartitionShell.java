@@ -211,6 +211,10 @@ final class PartitionShell implements LogListener {
         switch (effect) {
             case Write(PartitionAppend append, int leaderEpoch) -> {
                 append.started(written -> handle(new AppendWritten(written)), leaderEpoch);
+                PartitionServices attached = services;
+                if (attached != null) {
+                    attached.writing(append.batches().remaining());
+                }
                 openLog().append(append);
             }
             case Acknowledge(PartitionAppend append) -> append.acknowledge();
@@ -403,11 +407,19 @@ final class PartitionShell implements LogListener {
 
     @Override
     public void appended(LogPosition end) {
+        PartitionServices attached = services;
+        if (attached != null) {
+            attached.appended(partition, end.offset());
+        }
         handle(new LogGrew(end));
     }
 
     @Override
     public void durable(LogPosition end) {
+        PartitionServices attached = services;
+        if (attached != null) {
+            attached.durable(partition, end.offset());
+        }
         handle(new LogDurable(end));
     }
 

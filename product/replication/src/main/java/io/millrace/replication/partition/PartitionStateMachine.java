@@ -197,6 +197,19 @@ final class PartitionStateMachine {
         return role instanceof Elected elected ? elected.followers().followersWith(offset) : List.of();
     }
 
+    /** See {@link Partition#isAwaiting}. */
+    boolean isAwaiting(int brokerId, int leaderEpoch, long endOffset) {
+        if (log == null
+                || role instanceof Stopped
+                || leaderAndEpoch.leaderEpoch() != leaderEpoch
+                || log.end().offset() < endOffset) {
+            return false;
+        }
+        return brokerId == leaderAndEpoch.brokerId()
+                ? offsets.durableOffset() < endOffset
+                : role instanceof Leader leader && leader.followers().lacks(brokerId, endOffset);
+    }
+
     /** Whether the passing of time can change anything: an append can time out, or a follower can fall behind. False for an idle partition. */
     boolean needsChecks() {
         if (!(role instanceof Elected elected) || !elected.followers().hasFollowers()) {
@@ -492,8 +505,8 @@ final class PartitionStateMachine {
         Followers followers = leader.followers();
         followers.wereCaughtUpAt(check.lastRoundNanos(), openLog().end().offset());
         long required = Math.max(offsets.committed().offset(), followers.epochStartOffset());
-        List<InSyncReplica> next = followers.nextInSyncSet(
-                openLog().end().offset(), required, check.nowNanos(), check.lagMaxNanos(), check.brokers());
+        List<InSyncReplica> next =
+                followers.nextInSyncSet(openLog().end().offset(), required, minInSyncReplicas, check);
         if (next != null) {
             followers.proposed(next);
         }

@@ -9,6 +9,7 @@ import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.PartitionImage.Recovery;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -250,7 +251,11 @@ class FollowersTest {
 
     private @Nullable List<Integer> propose(long end, Map<Integer, BrokerRegistration> brokers) {
         long required = Math.max(highWatermark, state.epochStartOffset());
-        List<InSyncReplica> next = state.nextInSyncSet(end, required, nowNanos, _ -> LAG_MAX_NANOS, brokers);
+        List<InSyncReplica> next = state.nextInSyncSet(
+                end,
+                required,
+                1,
+                new PartitionEvent.InSyncChecked(nowNanos, nowNanos, _ -> LAG_MAX_NANOS, brokers, Set.of()));
         if (next == null) {
             return null;
         }

@@ -9,6 +9,7 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.replication.ModelMetadata;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.Replication;
@@ -21,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.BeforeEach;
@@ -109,6 +111,27 @@ class IdlePartitionsTest {
         time.run(500);
 
         assertThat(append.error).isEqualTo(Errors.REQUEST_TIMED_OUT);
+    }
+
+    @Test
+    void dropsADemotedFollowerFromIdlePartitionsAndGoesOnTimingIt() {
+        var evidence = new SlowBrokers.Evidence(SlowBrokers.Symptom.DISK, 100, 1);
+        apply(SlowBrokers.mark(new SlowBrokers.Mark(3, evidence, 0)));
+        time.run(100);
+        assertThat(inSync()).containsExactly(1, 2);
+
+        append();
+        time.run(7);
+        fetch(2, BUSY, 1);
+        time.run(993);
+        assertThat(replication.waits().takeLongest())
+                .containsEntry(2, TimeUnit.MILLISECONDS.toNanos(7))
+                .containsEntry(3, TimeUnit.SECONDS.toNanos(1));
+
+        time.run(500);
+        fetch(3, BUSY, 1);
+        assertThat(replication.waits().takeLongest()).isEqualTo(Map.of(3, TimeUnit.MILLISECONDS.toNanos(1_500)));
+        assertThat(replication.waits().takeLongest()).isEmpty();
     }
 
     private void apply(MetadataCommand command) {

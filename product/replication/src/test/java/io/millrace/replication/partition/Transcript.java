@@ -61,9 +61,11 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -85,6 +87,7 @@ final class Transcript {
 
     private final Map<Integer, BrokerRegistration> brokers =
             IntStream.rangeClosed(1, 3).boxed().collect(Collectors.toMap(id -> id, id -> broker(id, false)));
+    private final Set<Integer> demoted = new HashSet<>();
     private final List<Append> unwritten = new ArrayList<>();
     private final List<String> output = new ArrayList<>();
 
@@ -202,6 +205,16 @@ final class Transcript {
             case "image" -> step(new ImageChanged(nextImage(line), minInSync));
             case "fence" -> brokers.put(line.number(), broker(line.number(), true));
             case "unfence" -> brokers.put(line.number(), broker(line.number(), false));
+            case "demote" -> demoted.add(line.number());
+            case "promote" -> demoted.remove(line.number());
+            case "rack" -> {
+                int id = line.number();
+                String rack = line.text("name", "");
+                brokers.put(id, new BrokerRegistration(id, Uuid.ONE_UUID, BROKER_EPOCH, List.of(), rack, false));
+            }
+            case "awaits" ->
+                output.add(Boolean.toString(
+                        machine().isAwaiting(line.number(), line.number("epoch", epoch), line.number("offset", 0))));
             case "stop" -> step(new StopRequested(Errors.valueOf(line.argument())));
             case "open" -> open(line);
             case "open-fails" -> step(new LogOpenFailed(Errors.KAFKA_STORAGE_ERROR));
@@ -295,9 +308,10 @@ final class Transcript {
                 line.number("start", 0),
                 offset,
                 line.number("durable", offset));
-        boolean mayJoin = Objects.requireNonNull(brokers.get(line.number())).active();
+        boolean mayJoin =
+                Objects.requireNonNull(brokers.get(line.number())).active() && !demoted.contains(line.number());
         step(new FollowerFetched(new FollowerFetch(line.number(), BROKER_EPOCH, position, mayJoin), nowNanos));
-        step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers));
+        step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers, demoted));
     }
 
     private void leaderResponds(Line line) {
@@ -311,7 +325,7 @@ final class Transcript {
         lastRoundNanos = nowNanos;
         nowNanos += TimeUnit.SECONDS.toNanos(seconds);
         step(new TimeoutsChecked(nowNanos));
-        step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers));
+        step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers, demoted));
         checkComparison();
     }
 

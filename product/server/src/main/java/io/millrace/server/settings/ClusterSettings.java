@@ -5,6 +5,7 @@ import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.config.keys.BrokerClusterKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;
+import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.TopicConfigs;
@@ -40,6 +41,7 @@ public final class ClusterSettings {
                 Math.max(1, values.intValue(BrokerConfigs.BROKER_HEARTBEAT_INTERVAL_MS)),
                 values.bool(BrokerConfigs.CONTROLLED_SHUTDOWN_ENABLE),
                 controller(config, values),
+                image -> EffectiveConfig.clusterValues(config, image).longValue(BrokerMoveKeys.SLOW_BROKER_WAIT_MS),
                 RatisSettings.Timing.of(
                         values.intValue(BrokerClusterKeys.QUORUM_ELECTION_TIMEOUT_MS),
                         values.intValue(BrokerClusterKeys.QUORUM_FETCH_TIMEOUT_MS),

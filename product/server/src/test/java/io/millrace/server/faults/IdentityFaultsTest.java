@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,6 +98,30 @@ class IdentityFaultsTest {
             ledger.admin().unregisterBroker(2).all().get();
             cluster.start(2, options -> options.put("node.id", "2"));
             assertThat(cluster.broker(2).brokerId()).isEqualTo(2);
+        }
+    }
+
+    /** The copies of brokers 0 and 1 lack entries that the later copies know them to have confirmed. */
+    @Test
+    void clusterStartsFromSnapshotsOfDifferentTimes() throws Exception {
+        found();
+        List<Path> snapshots = new ArrayList<>();
+        for (int id : BrokerTrio.IDS) {
+            snapshots.add(copyOf(id));
+            cluster.stop(id);
+            cluster.start(id); // the others learn that it has more than the copy
+            cluster.awaitWhole();
+        }
+        for (int id : BrokerTrio.IDS) {
+            stopAndMoveAway(id);
+            Files.move(snapshots.get(id), data(id));
+        }
+
+        BrokerTrio.IDS.forEach(cluster::start);
+
+        cluster.awaitWhole();
+        try (Ledger ledger = new Ledger(cluster.broker(0))) {
+            ledger.assertRecords(Ledger.EARLY, Ledger.RECORDS);
         }
     }
 
@@ -201,7 +226,10 @@ class IdentityFaultsTest {
             ledger.create(Ledger.LATE.topic(), 1);
             ledger.write(Ledger.LATE, 0);
         }
-        assertStopsWithoutJoin(id, "these topics here: late.");
+        cluster.start(id);
+        assertThat(cluster.broker(id).broken().get(60, TimeUnit.SECONDS))
+                .contains("expects broker " + id, "these topics here: late.");
+        cluster.stop(id);
         cluster.start(id);
         assertThatThrownBy(() -> cluster.broker(id)).hasMessageContaining("already has topics");
 

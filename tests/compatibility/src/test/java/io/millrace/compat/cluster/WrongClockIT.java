@@ -40,6 +40,7 @@ class WrongClockIT {
                     .until(() -> wrong.log().contains("ahead of the time that most voters"));
             awaitRetention(cluster);
             assertThat(cluster.clients().readAll("ledger", 1)).hasSize(1);
+            assertAcceptsTheTimeOfItsMachine(cluster);
 
             wrong.stop();
             clock.set("+10y");
@@ -48,6 +49,17 @@ class WrongClockIT {
             cluster.awaitInSync("ledger");
             assertThat(wrong.log()).doesNotContainPattern("Deleting the records of \\S*ledger");
             assertThat(cluster.clients().readAll("ledger", 1)).hasSize(1);
+        }
+    }
+
+    /** After a sleep of all machines, each broker is in this state until a majority has reported the new time. */
+    private static void assertAcceptsTheTimeOfItsMachine(StartedCluster cluster)
+            throws ExecutionException, InterruptedException {
+        createWithRecord(cluster, "after-sleep", Duration.ofDays(1));
+        long machineMs = System.currentTimeMillis() + Duration.ofHours(7).toMillis();
+        try (KafkaProducer<String, String> producer = cluster.clients().producer()) {
+            assertThat(producer.send(new ProducerRecord<>("after-sleep", 0, machineMs, null, "new time")))
+                    .succeedsWithin(Duration.ofMinutes(1));
         }
     }
 

@@ -129,7 +129,7 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         SchemaValidations.Validation validation =
                 origin == Origin.IMPORT ? null : schemas.begin(partition, settings.schemas(), context.access());
         SchemaCheck firstPass = validation == null ? null : validation.firstPass();
-        long nowMs = partition.nowMs();
+        long nowMs = partition.nowMsFor(batch);
         RejectedBatch rejected = origin == Origin.IMPORT
                 ? ImportValidation.check(
                         batch, image.get().remote().restorePoints().inheritedProducerIds())
@@ -186,7 +186,8 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
         if (convert || partition.conversions().busy()) {
             partition.conversions().run(conversions.shares().of(context.access(), context.blocking()), () -> {
                 if (convert) {
-                    convertAndAppend(append, batch, new RecordConversion(partition.settings(), partition.nowMs()));
+                    convertAndAppend(
+                            append, batch, new RecordConversion(partition.settings(), partition.nowMsFor(batch)));
                 } else {
                     partition.append(append);
                 }

@@ -35,6 +35,7 @@ class CatalogueAgainstKafkaTest {
             "audit.log.retention.days",
             "auto.balance.enable",
             "auto.move.max.bytes.per.second",
+            "slow.broker.wait.ms",
             "auto.repair.delay.ms",
             "auto.repair.enable",
             "auto.replication.enable",

@@ -1,6 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.ratis.RatisSettings;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -10,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Transfers the controller role to another voter while this broker is in maintenance, also after it has been elected again. A timer calls
+ * Transfers the controller role to another voter while this broker is in maintenance or demoted, also after it has been elected again. A timer calls
  * {@link #tick}.
  */
-final class MaintenanceHandover {
-    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceHandover.class);
+final class ControllerHandover {
+    private static final Logger LOG = LoggerFactory.getLogger(ControllerHandover.class);
 
     /** The cluster accepts no changes during an attempt. */
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -24,25 +25,33 @@ final class MaintenanceHandover {
     private final TransferAttempts attempts;
     private long lastAttemptNanos;
 
-    MaintenanceHandover(int brokerId, ControllerTransfer controller) {
+    ControllerHandover(int brokerId, ControllerTransfer controller) {
         this.brokerId = brokerId;
         this.controller = controller;
         this.attempts = new TransferAttempts(controller);
     }
 
-    void tick(ClusterImage image, long nowNanos) throws IOException {
+    /** @param isBeingDemoted whether this broker has decided to demote itself */
+    void tick(ClusterImage image, boolean isBeingDemoted, long nowNanos) throws IOException {
         boolean isDue = !attempts.isRunning() && (!attempts.hasStarted() || nowNanos - lastAttemptNanos >= RETRY_NANOS);
-        if (!image.moves().isInMaintenance(brokerId) || !isDue || !controller.isController()) {
+        if (!(isBeingDemoted || isUnfit(image, brokerId)) || !isDue || !controller.isController()) {
             return;
         }
         List<String> successors = new ArrayList<>(controller.successors(image));
         image.members().values().stream()
-                .filter(member -> image.moves().isInMaintenance(member.id()))
+                .filter(member -> isUnfit(image, member.id()))
                 .forEach(member -> successors.remove(RatisSettings.peerId(member.id(), member.directory())));
         if (!successors.isEmpty()) {
             lastAttemptNanos = nowNanos;
             String successor = attempts.start(successors);
-            LOG.info("This broker is in maintenance. Transferring the controller role to {}", successor);
+            LOG.info(
+                    "This broker is {}. Transferring the controller role to {}",
+                    image.moves().isInMaintenance(brokerId) ? "in maintenance" : "slow",
+                    successor);
         }
+    }
+
+    private static boolean isUnfit(ClusterImage image, int id) {
+        return image.moves().isInMaintenance(id) || SlowBrokers.isMarked(image, id);
     }
 }

@@ -1,0 +1,117 @@
+package io.millrace.metadata;
+
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Marks the brokers that the controller has demoted, from {@link FeatureLevel#SLOW_BROKERS} on. Such a broker leads a partition only if no other
+ * replica can, and is in sync only where it is needed. The marks are stored with the configuration of all brokers, under names that clients
+ * neither see nor set.
+ */
+public final class SlowBrokers {
+    private static final String PREFIX = "millrace.slow.broker.";
+
+    private SlowBrokers() {}
+
+    /** The work in which a broker is slow. The names are stored. */
+    public enum Symptom {
+        /** Its own logs become durable late. */
+        DISK,
+        /** A leader waits for it. */
+        FOLLOWER,
+        /** It waits for most of its followers. */
+        LEADER
+    }
+
+    /**
+     * A wait for a broker, beside the same wait for the others.
+     *
+     * @param othersMs {@link #NO_COMPARISON} if no other broker does such work
+     */
+    public record Evidence(Symptom symptom, long waitMs, long othersMs) {
+        public static final long NO_COMPARISON = -1;
+
+        /** Returns a sentence without its full stop, in which "it" is the broker. */
+        public String describe() {
+            String wait = switch (symptom) {
+                case DISK -> "its flushes take ";
+                case FOLLOWER -> "a leader waits for it for ";
+                case LEADER -> "its followers confirm its records after ";
+            };
+            return wait + waitMs + " ms" + (othersMs == NO_COMPARISON ? "" : " (other brokers: " + othersMs + " ms)");
+        }
+
+        /** Returns a sentence that names the likely cause. */
+        public String advice() {
+            return switch (symptom) {
+                case DISK -> "Check its disks.";
+                case FOLLOWER -> "Check its network, disks and CPU.";
+                case LEADER -> "Check its network, also the MTU.";
+            };
+        }
+    }
+
+    /** @param returnAfterMs how long the broker has to keep up with the others before the mark is removed */
+    public record Mark(int brokerId, Evidence evidence, long returnAfterMs) {
+        private String format() {
+            return evidence.symptom + "," + evidence.waitMs + ',' + evidence.othersMs + ',' + returnAfterMs;
+        }
+
+        private static Mark parse(int brokerId, String text) {
+            String[] fields = text.split(",", -1);
+            return new Mark(
+                    brokerId,
+                    new Evidence(Symptom.valueOf(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2])),
+                    Long.parseLong(fields[3]));
+        }
+    }
+
+    public static boolean isMarked(ClusterImage image, int brokerId) {
+        return image.configs(ElectionSettings.ALL_BROKERS).containsKey(PREFIX + brokerId);
+    }
+
+    /** The ids of the marked brokers. */
+    public static Set<Integer> brokers(ClusterImage image) {
+        return entries(image).map(SlowBrokers::brokerId).collect(Collectors.toUnmodifiableSet());
+    }
+
+    /** The marks, by broker id. A single broker has none, although recovered metadata may contain one. */
+    public static List<Mark> marks(ClusterImage image) {
+        return entries(image)
+                .filter(_ -> image.brokers().size() > 1)
+                .map(entry -> Mark.parse(brokerId(entry), entry.getValue()))
+                .sorted(Comparator.comparingInt(Mark::brokerId))
+                .toList();
+    }
+
+    private static Stream<Map.Entry<String, String>> entries(ClusterImage image) {
+        return image.configs(ElectionSettings.ALL_BROKERS).entrySet().stream().filter(entry -> isMark(entry.getKey()));
+    }
+
+    private static int brokerId(Map.Entry<String, String> entry) {
+        return Integer.parseInt(entry.getKey().substring(PREFIX.length()));
+    }
+
+    public static boolean isMark(String key) {
+        return key.startsWith(PREFIX);
+    }
+
+    /** The command that sets a mark, and elects other leaders. */
+    public static ChangeConfigs mark(Mark mark) {
+        return change(Map.of(PREFIX + mark.brokerId, mark.format()), List.of());
+    }
+
+    public static ChangeConfigs unmark(int brokerId) {
+        return change(Map.of(), List.of(PREFIX + brokerId));
+    }
+
+    private static ChangeConfigs change(Map<String, String> set, List<String> remove) {
+        return new ChangeConfigs(List.of(new ConfigChange(ElectionSettings.ALL_BROKERS, set, remove)));
+    }
+}

@@ -1,0 +1,153 @@
+package io.millrace.metadata.slow;
+
+import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.SlowBrokers;
+import io.millrace.metadata.SlowBrokers.Mark;
+import io.millrace.metadata.slow.WaitComparison.Limit;
+import io.millrace.metadata.slow.WaitComparison.Outlier;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Decides which broker is demoted, and when it returns. Only one broker, or the brokers of one rack, are demoted at a time. A broker that is
+ * demoted again soon has to keep up for four times as long. Pure; times are nanoseconds of a monotonic clock. Not thread-safe.
+ */
+public final class DemotionPolicy {
+    /** The value of {@code slow.broker.wait.ms} with which no broker is demoted. */
+    public static final long OFF = -1;
+
+    /** When all brokers slow down at once, their reports show it up to this much apart. */
+    static final Duration CONFIRMATION = Duration.ofSeconds(2);
+
+    static final Duration FIRST_RETURN = Duration.ofSeconds(10);
+    static final Duration RETURN_MAX = Duration.ofHours(1);
+
+    private static final Duration REPORT_LIFETIME = Duration.ofSeconds(4);
+    private static final int DEMOTION_FACTOR = 3;
+    private static final int RETURN_FACTOR = 2;
+    private static final int BACK_OFF = 4;
+
+    private final Map<Integer, Received> reports = new HashMap<>();
+
+    /** The last mark of each broker that was demoted within {@link #RETURN_MAX}. */
+    private final Map<Integer, Seen> lastMarks = new HashMap<>();
+
+    private final Map<Integer, Long> keepsUpSince = new HashMap<>();
+    private Optional<Suspect> suspect = Optional.empty();
+
+    private record Received(WorkReport report, long nanos) {}
+
+    private record Seen(Mark mark, long nanos) {}
+
+    private record Suspect(int brokerId, long sinceNanos) {}
+
+    public sealed interface Decision {
+        record Demote(Mark mark) implements Decision {}
+
+        record Return(int brokerId) implements Decision {}
+    }
+
+    public void add(WorkReport report, long nowNanos) {
+        reports.put(report.brokerId(), new Received(report, nowNanos));
+    }
+
+    /** Called instead of {@link #decide} while another broker is the controller. The back-off so survives a change of the controller. */
+    public void observe(ClusterImage image, long nowNanos) {
+        remember(SlowBrokers.marks(image), nowNanos);
+        reports.clear();
+        keepsUpSince.clear();
+        suspect = Optional.empty();
+    }
+
+    private void remember(List<Mark> marks, long nowNanos) {
+        marks.forEach(mark -> lastMarks.put(mark.brokerId(), new Seen(mark, nowNanos)));
+        lastMarks.values().removeIf(seen -> nowNanos - seen.nanos > RETURN_MAX.toNanos());
+    }
+
+    /** Whether {@link #decide} would have nothing to do. */
+    public boolean isIdle(ClusterImage image) {
+        return reports.isEmpty() && SlowBrokers.brokers(image).isEmpty();
+    }
+
+    /**
+     * Returns the same decision until the image has it.
+     *
+     * @param minWaitMs {@code slow.broker.wait.ms}
+     */
+    public Optional<Decision> decide(ClusterImage image, long minWaitMs, long nowNanos) {
+        List<Mark> marks = SlowBrokers.marks(image);
+        remember(marks, nowNanos);
+        reports.values().removeIf(received -> nowNanos - received.nanos > REPORT_LIFETIME.toNanos());
+        if (minWaitMs == OFF) {
+            return marks.stream().findFirst().map(mark -> new Decision.Return(mark.brokerId()));
+        }
+        Map<Integer, WorkReport> current = new HashMap<>();
+        reports.forEach((id, received) -> current.put(id, received.report));
+        var comparison = new WaitComparison(current);
+        Optional<Decision> demotion = demotion(image, comparison, minWaitMs, nowNanos);
+        return returning(image, comparison, minWaitMs, nowNanos).or(() -> demotion);
+    }
+
+    private Optional<Decision> demotion(ClusterImage image, WaitComparison comparison, long minWaitMs, long nowNanos) {
+        Set<Integer> demoted = SlowBrokers.brokers(image);
+        Optional<Outlier> worst = image.brokers().values().stream()
+                .filter(broker -> demoted.stream().allMatch(id -> isOtherBrokerOfRack(broker, image, id)))
+                .flatMap(broker ->
+                        comparison.judge(broker.id(), new Limit(minWaitMs, DEMOTION_FACTOR), demoted).stream())
+                .max(Comparator.comparingInt(Outlier::waits).thenComparingInt(Outlier::brokerId));
+        suspect = worst.map(outlier -> suspect.filter(earlier -> earlier.brokerId == outlier.brokerId())
+                .orElse(new Suspect(outlier.brokerId(), nowNanos)));
+        boolean isConfirmed = suspect.filter(present -> nowNanos - present.sinceNanos >= CONFIRMATION.toNanos())
+                .isPresent();
+        return worst.filter(_ -> isConfirmed)
+                .map(outlier -> new Decision.Demote(
+                        new Mark(outlier.brokerId(), outlier.evidence(), returnAfterMs(outlier.brokerId()))));
+    }
+
+    /** Where all brokers name the same rack, it says nothing about which of them fail together. */
+    private static boolean isOtherBrokerOfRack(BrokerRegistration broker, ClusterImage image, int demotedId) {
+        BrokerRegistration demoted = image.brokers().get(demotedId);
+        String rack = broker.rack();
+        if (demoted == null || demotedId == broker.id() || rack == null || !rack.equals(demoted.rack())) {
+            return false;
+        }
+        long inRack = image.brokers().values().stream()
+                .filter(other -> rack.equals(other.rack()))
+                .count();
+        return 2 * inRack <= image.brokers().size();
+    }
+
+    private long returnAfterMs(int brokerId) {
+        Seen last = lastMarks.get(brokerId);
+        return last == null
+                ? FIRST_RETURN.toMillis()
+                : Math.min(RETURN_MAX.toMillis(), BACK_OFF * last.mark.returnAfterMs());
+    }
+
+    private Optional<Decision> returning(ClusterImage image, WaitComparison comparison, long minWaitMs, long nowNanos) {
+        Set<Integer> demoted = SlowBrokers.brokers(image);
+        keepsUpSince.keySet().retainAll(demoted);
+        Optional<Decision> decision = Optional.empty();
+        for (Mark mark : SlowBrokers.marks(image)) {
+            int id = mark.brokerId();
+            if (comparison
+                    .judge(id, new Limit(minWaitMs - minWaitMs / 4, RETURN_FACTOR), demoted)
+                    .isPresent()) {
+                keepsUpSince.remove(id);
+                continue;
+            }
+            long keptUpMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - keepsUpSince.computeIfAbsent(id, _ -> nowNanos));
+            if (keptUpMs >= mark.returnAfterMs() || !image.brokers().containsKey(id)) {
+                decision = Optional.of(new Decision.Return(id));
+            }
+        }
+        return decision;
+    }
+}

@@ -34,13 +34,14 @@ can_test_packages() { command -v dpkg-deb >/dev/null && unshare --mount --net --
 # Prints the Debian packages of the programs that are missing. Takes the suite.
 missing_packages() {
   local each
-  for each in kcat:kcat jq:jq node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl wrk:wrk openssl:openssl faketime:faketime; do
+  for each in kcat:kcat jq:jq node:nodejs npm:npm go:golang-go prometheus:prometheus chromium:chromium shellcheck:shellcheck curl:curl wrk:wrk openssl:openssl faketime:faketime cc:gcc; do
     command -v "${each%:*}" >/dev/null || echo "${each#*:}"
   done
   for each in confluent_kafka:confluent-kafka kafka:kafka snappy:snappy lz4.frame:lz4 zstandard:zstandard; do
     has_python "${each%:*}" || echo "python3-${each#*:}"
   done
   [ -d /usr/share/gocode/src/github.com/Shopify/sarama ] || echo golang-github-shopify-sarama-dev
+  [ -e /usr/include/stdio.h ] || echo libc6-dev
   compgen -G '/usr/lib/*/rsyslog/omkafka.so' >/dev/null || echo rsyslog-kafka
   command -v prometheus-alertmanager >/dev/null || echo prometheus-alertmanager
   [ -x /usr/sbin/nginx ] || echo nginx-light

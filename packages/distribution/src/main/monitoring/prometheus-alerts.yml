@@ -42,6 +42,19 @@ groups:
         annotations:
           summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}The cluster is short of {{ $value }} of its brokers"
           description: "`millrace cluster status` names them."
+      - alert: MillraceBrokerSlow
+        # A broker that returns and is demoted again keeps the alert firing.
+        expr: max by (job, namespace, cluster_name, broker, symptom) (max_over_time(millrace_demoted_broker_wait_seconds[10m])) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}Broker {{ $labels.broker }} was demoted, because records waited {{ $value | humanizeDuration }} for it"
+          description: "Check its disks and its network. `millrace cluster changes` has the evidence."
+      - alert: MillraceBrokerRestarts
+        expr: changes(process_start_time_seconds{job="millrace"}[30m]) >= 3
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}Broker {{ $labels.instance }} has restarted {{ $value }} times in half an hour"
+          description: "The last lines of its log before each start name the cause. Without any, look for the kernel's out-of-memory killer."
       - alert: MillracePartitionsWithoutLeader
         expr: max by (job, namespace, cluster_name) (millrace_partitions_without_leader) > 0
         for: 1m
@@ -94,6 +107,13 @@ groups:
         annotations:
           summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}Log directory {{ $labels.directory }} of {{ $labels.instance }} is full: its replicas accept no records"
           description: "Free space, add a directory or shorten retention. Appends resume by themselves."
+      - alert: MillraceDiskAlmostFull
+        expr: millrace_log_directory_usable_bytes / millrace_log_directory_volume_bytes < 0.1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}The disk of {{ $labels.directory }} on {{ $labels.instance }} has only {{ $value | humanizePercentage }} free"
+          description: "Add space, or shorten the retention of the largest topics: `millrace topic top --by size`."
       - alert: MillraceDiskFillsUp
         expr: >
           predict_linear(millrace_log_directory_usable_bytes[6h], 24 * 3600) < 0

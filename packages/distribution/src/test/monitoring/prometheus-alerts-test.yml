@@ -172,3 +172,35 @@ tests:
         eval_time: 30m
         exp_samples:
           - {labels: 'ALERTS{alertstate="firing", alertname="MillraceClusterAbsent", severity="critical", job="millrace", namespace="prod"}', value: 1}
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_demoted_broker_wait_seconds{job="millrace", instance="a", broker="2", symptom="disk"}', values: '_x3 6x2 stale'}
+      - {series: 'process_start_time_seconds{job="millrace", instance="a"}', values: '1x2 180x2 360x2 540x30'}
+      - {series: 'process_start_time_seconds{job="millrace", instance="b"}', values: '1x2 180x40'}
+      - {series: 'millrace_log_directory_usable_bytes{instance="a", directory="/d"}', values: '2x40'}
+      - {series: 'millrace_log_directory_usable_bytes{instance="b", directory="/d"}', values: '20x40'}
+      - {series: 'millrace_log_directory_volume_bytes{instance="a", directory="/d"}', values: '100x40'}
+      - {series: 'millrace_log_directory_volume_bytes{instance="b", directory="/d"}', values: '100x40'}
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: MillraceBrokerSlow
+        exp_alerts:
+          - exp_labels: {severity: warning, job: millrace, broker: "2", symptom: disk}
+            exp_annotations:
+              summary: "Broker 2 was demoted, because records waited 6s for it"
+              description: "Check its disks and its network. `millrace cluster changes` has the evidence."
+      - {eval_time: 20m, alertname: MillraceBrokerSlow}
+      - eval_time: 10m
+        alertname: MillraceBrokerRestarts
+        exp_alerts:
+          - exp_labels: {severity: warning, job: millrace, instance: a}
+            exp_annotations:
+              summary: "Broker a has restarted 3 times in half an hour"
+              description: "The last lines of its log before each start name the cause. Without any, look for the kernel's out-of-memory killer."
+      - eval_time: 20m
+        alertname: MillraceDiskAlmostFull
+        exp_alerts:
+          - exp_labels: {severity: warning, instance: a, directory: /d}
+            exp_annotations:
+              summary: "The disk of /d on a has only 2% free"
+              description: "Add space, or shorten the retention of the largest topics: `millrace topic top --by size`."

@@ -7,6 +7,7 @@ import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.TopicImage;
 import io.millrace.simulation.check.OneTimeActions;
 import io.millrace.simulation.check.RecordChecker;
@@ -67,6 +68,7 @@ final class FaultInjector {
                 this::slowDownNetwork,
                 this::loseBrokerForGood,
                 this::maintainBroker,
+                this::demoteBroker,
                 this::changeController,
                 this::deleteAndRestoreTopic,
                 this::reassignReplicas);
@@ -300,6 +302,15 @@ final class FaultInjector {
         cluster.quorum().append(new SetMaintenance(id, true, 0));
         timeline.after(
                 timeline.between(0, MAX_OUTAGE_NANOS), () -> cluster.quorum().append(new SetMaintenance(id, false, 0)));
+    }
+
+    /** Nothing keeps several brokers from being demoted here, although the controller would not do that. */
+    private void demoteBroker() {
+        int id = randomHost().id();
+        var evidence = new SlowBrokers.Evidence(SlowBrokers.Symptom.DISK, 100, 1);
+        cluster.quorum().append(SlowBrokers.mark(new SlowBrokers.Mark(id, evidence, 0)));
+        timeline.after(
+                timeline.between(0, MAX_OUTAGE_NANOS), () -> cluster.quorum().append(SlowBrokers.unmark(id)));
     }
 
     /** Clients keep running. They must find all records, offsets and outcomes of transactions afterwards. */

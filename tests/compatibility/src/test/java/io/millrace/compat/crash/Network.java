@@ -125,7 +125,23 @@ public final class Network implements AutoCloseable {
                         + source + " tcp dport " + port + (silent ? " drop" : " reject with tcp reset"));
     }
 
-    /** Undoes {@link #block} at all hosts. */
+    /** Drops the packets above a size that a host sends, as a switch with a smaller MTU does. */
+    void dropLargePackets(int host, int bytes) {
+        nft(
+                host,
+                "add table ip cut; add chain ip cut out { type filter hook output priority 0; }; add rule ip cut out oifname eth0"
+                        + " meta length > " + bytes + " drop");
+    }
+
+    /** Limits what a host sends. Its packets then wait in a queue. The rate 0 removes the limit. */
+    void limitRate(int host, int bytesPerSecond) {
+        String queue = bytesPerSecond == 0 ? "pfifo" : "tbf rate " + bytesPerSecond + "bps burst 2000 limit 100000";
+        ForkedCommand.of(hosts.get(host).command(List.of("sh", "-c", "tc qdisc replace dev eth0 root " + queue)))
+                .run()
+                .assertSucceeded();
+    }
+
+    /** Undoes {@link #block} and {@link #dropLargePackets} at all hosts. */
     void unblock() {
         for (int host = 0; host < hosts.size(); host++) {
             nft(host, "add table ip cut; delete table ip cut");

@@ -60,6 +60,7 @@ final class PermittedDifferences {
             "audit.log.retention.days",
             "auto.balance.enable",
             "auto.move.max.bytes.per.second",
+            "slow.broker.wait.ms",
             "auto.repair.delay.ms",
             "auto.repair.enable",
             "auto.replication.enable",

@@ -1,0 +1,63 @@
+package io.millrace.compat.crash;
+
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.Host;
+import io.millrace.compat.Prerequisite;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Delays the flushes of brokers, with a library that the dynamic linker loads before the C library. */
+final class SlowFlushes {
+    /** A delay that is in progress ends when it is lowered. */
+    private static final String SOURCE = """
+            #include <stdio.h>
+            #include <stdlib.h>
+            #include <sys/syscall.h>
+            #include <unistd.h>
+            static long delay_ms(void) {
+              long ms = 0;
+              FILE *file = fopen(getenv("FLUSH_DELAY_FILE"), "re");
+              if (file) { if (fscanf(file, "%ld", &ms) != 1) ms = 0; fclose(file); }
+              return ms;
+            }
+            static void delay(void) { for (long ms = 0; ms < delay_ms(); ms += 10) usleep(10000); }
+            int fsync(int file) { delay(); return syscall(SYS_fsync, file); }
+            int fdatasync(int file) { delay(); return syscall(SYS_fdatasync, file); }
+            """;
+
+    private final Path directory;
+
+    SlowFlushes(Path directory) {
+        Prerequisite.command("cc");
+        this.directory = directory;
+        ForkedCommand.of("cc", "-shared", "-fPIC", "-o", library().toString(), "-xc", "-")
+                .input(SOURCE)
+                .run()
+                .assertSucceeded();
+    }
+
+    private Path library() {
+        return directory.resolve("slow-flushes.so");
+    }
+
+    private Path delayFile(int broker) {
+        return directory.resolve("delay-" + broker);
+    }
+
+    /** Returns the same host, on which {@link #set} has an effect. */
+    Host on(Host host, int broker) {
+        List<String> prefix = new ArrayList<>(host.commandPrefix());
+        prefix.addAll(List.of("env", "LD_PRELOAD=" + library(), "FLUSH_DELAY_FILE=" + delayFile(broker)));
+        return new Host(host.address(), prefix);
+    }
+
+    void set(int broker, Duration delay) throws IOException {
+        Path next = Files.writeString(directory.resolve("next-delay"), Long.toString(delay.toMillis()));
+        Files.move(next, delayFile(broker), StandardCopyOption.ATOMIC_MOVE);
+    }
+}

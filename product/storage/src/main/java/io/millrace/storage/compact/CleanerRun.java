@@ -118,7 +118,7 @@ final class CleanerRun {
                 volume.config().producers().perLogMax());
         CleanableLog cleanable = range.findBefore(snapshot.decidedTo());
         if (snapshot.decidedTo() < range.find().cleanableTo()) {
-            log.checkpoint(1); // writes a newer snapshot, so that the next run can clean more
+            var _ = log.checkpoint(1); // writes a newer snapshot, so that the next run can clean more
         }
         if (cleanable.cleanableBytes() == 0) {
             throw new CleaningStoppedException("nothing can be compacted yet");

@@ -98,7 +98,7 @@ class CompactionTest {
         CompactionStore store = new CompactionStore();
         PartitionLog log = store.log(0);
         ByteBuffer unreadable = Batches.keyed(store.nowMs, "key", "no gzip");
-        unreadable.put(RecordBatchFormat.ATTRIBUTES + 1, (byte) CompressionType.GZIP.id);
+        unreadable.put(RecordBatchFormat.ATTRIBUTES + 1, CompressionType.GZIP.id);
         unreadable.putInt(RecordBatchFormat.CRC, RecordBatchFormat.computeCrc(unreadable, 0));
         log.append(LogAppend.of(unreadable, 0, LogAppend.Origin.CLIENT, _ -> {}));
         fill(store, log);

@@ -12,4 +12,26 @@
   <artifactId>millrace-system</artifactId>
   <name>Millrace system</name>
   <description>Threads that may block, file permissions and errors of the operating system.</description>
+
+  <build>
+    <plugins>
+      <!-- The runner of transcripts, for the tests of other modules. A build without tests needs the jar too, even if it is empty. -->
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+              <includes>
+                <include>io/millrace/system/transcript/**</include>
+              </includes>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

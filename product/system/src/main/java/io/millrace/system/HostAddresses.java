@@ -52,6 +52,17 @@ public final class HostAddresses {
         this.patience = patience;
     }
 
+    /**
+     * As {@link #resolve(String, int)}, for HOST:PORT.
+     *
+     * @throws IllegalArgumentException if the address has another form
+     */
+    public InetSocketAddress resolve(String address) {
+        int colon = address.lastIndexOf(':');
+        String host = address.substring(0, Math.max(0, colon)).replaceAll("^\\[|\\]$", "");
+        return resolve(host, Integer.parseInt(address.substring(colon + 1)));
+    }
+
     /** Waits without a limit only for a name that has never had an address. If it has none now, the result is unresolved. */
     public InetSocketAddress resolve(String host, int port) {
         return lookUp(host)

@@ -12,7 +12,6 @@ import io.millrace.metadata.ratis.state.QuorumMember;
 import io.millrace.metadata.ratis.state.QuorumView;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
@@ -22,13 +21,9 @@ import org.slf4j.LoggerFactory;
 final class ConfirmedPositions implements PeerNetwork.PositionCheck {
     private static final Logger LOG = LoggerFactory.getLogger(ConfirmedPositions.class);
 
-    /** This broker can win the next election again. But if all other voters are older copies too, no election helps. */
-    private static final int STEP_DOWNS_MAX = 5;
-
     private final Supplier<QuorumRole> role;
     private final Supplier<AppliedState> applied;
     private final AppliedStateListener listener;
-    private final AtomicLong rejectionsAsLeader = new AtomicLong();
 
     /** Guarded by its own lock. */
     private final OlderCopies olderCopies;
@@ -79,33 +74,29 @@ final class ConfirmedPositions implements PeerNetwork.PositionCheck {
         return verdict;
     }
 
-    /**
-     * Once a majority has continued with this broker, the peer has the history that must end. It learns that from the entries of a leader, but
-     * accepts none from this broker. So another voter has to lead.
-     */
     @Override
     public void rejectedBy(String peer, HandshakeRejection rejection) {
         if (rejection.kind() != HandshakeRejection.Kind.OUTDATED) {
             return;
         }
         Optional<RaftNode> node = role.get().raft().filter(RaftNode::hasCommittedWithOthers);
-        if (node.isEmpty()) {
-            listener.failed(new CorruptMetadataException(rejection.message()));
-        } else if (node.get().isLeader()) {
-            rejectedAsLeader(node.get(), peer);
+        boolean isLeader = node.filter(RaftNode::isLeader).isPresent();
+        OlderCopies.Reaction reaction;
+        synchronized (olderCopies) {
+            reaction = olderCopies.rejected(node.isPresent(), isLeader);
         }
-    }
-
-    private void rejectedAsLeader(RaftNode node, String peer) {
-        long earlier = rejectionsAsLeader.getAndIncrement();
-        if (earlier < STEP_DOWNS_MAX) {
-            LOG.info("This broker gives up the controller role, because peer {} does not accept it", peer);
-            node.stepDown();
-        } else if (earlier == STEP_DOWNS_MAX) {
-            LOG.warn(
-                    "Broker {} does not accept this controller, because the cluster has continued from older copies of data directories."
-                            + " Stop that broker, move its directory 'meta' away, and start it with --join. It keeps its records",
-                    RatisSettings.brokerId(peer));
+        switch (reaction) {
+            case STOP_BROKER -> listener.failed(new CorruptMetadataException(rejection.message()));
+            case STEP_DOWN -> {
+                LOG.info("This broker gives up the controller role, because peer {} does not accept it", peer);
+                node.ifPresent(RaftNode::stepDown);
+            }
+            case WARN ->
+                LOG.warn(
+                        "Broker {} does not accept this controller, because the cluster has continued from older copies of data directories."
+                                + " Stop that broker, move its directory 'meta' away, and start it with --join. It keeps its records",
+                        RatisSettings.brokerId(peer));
+            case NONE -> {}
         }
     }
 }

@@ -9,6 +9,33 @@ import io.millrace.metadata.ratis.observer.LeftGroupFile;
 import io.millrace.metadata.ratis.observer.MetadataObserver;
 import io.millrace.metadata.ratis.peer.PeerNetwork;
 import io.millrace.metadata.ratis.peer.PeerPosition;
+import io.millrace.metadata.ratis.role.RoleEffect;
+import io.millrace.metadata.ratis.role.RoleEffect.BeginChange;
+import io.millrace.metadata.ratis.role.RoleEffect.ChangeTimeouts;
+import io.millrace.metadata.ratis.role.RoleEffect.DeleteObserverLog;
+import io.millrace.metadata.ratis.role.RoleEffect.MarkAsLeft;
+import io.millrace.metadata.ratis.role.RoleEffect.StartElection;
+import io.millrace.metadata.ratis.role.RoleEffect.StartObserver;
+import io.millrace.metadata.ratis.role.RoleEffect.StartRatis;
+import io.millrace.metadata.ratis.role.RoleEffect.StopBroker;
+import io.millrace.metadata.ratis.role.RoleEffect.StopObserver;
+import io.millrace.metadata.ratis.role.RoleEffect.StopRatis;
+import io.millrace.metadata.ratis.role.RoleEvent;
+import io.millrace.metadata.ratis.role.RoleEvent.CandidateCalled;
+import io.millrace.metadata.ratis.role.RoleEvent.ChangeBegun;
+import io.millrace.metadata.ratis.role.RoleEvent.ChangeEnded;
+import io.millrace.metadata.ratis.role.RoleEvent.Checked;
+import io.millrace.metadata.ratis.role.RoleEvent.Closed;
+import io.millrace.metadata.ratis.role.RoleEvent.LeaderAnnounced;
+import io.millrace.metadata.ratis.role.RoleEvent.LeaderCalled;
+import io.millrace.metadata.ratis.role.RoleEvent.Loaded;
+import io.millrace.metadata.ratis.role.RoleEvent.RatisLogRead;
+import io.millrace.metadata.ratis.role.RoleEvent.RatisStarted;
+import io.millrace.metadata.ratis.role.RoleEvent.RatisStopped;
+import io.millrace.metadata.ratis.role.RoleEvent.ShutdownBegun;
+import io.millrace.metadata.ratis.role.RoleStateMachine;
+import io.millrace.metadata.ratis.role.RoleStatus;
+import io.millrace.metadata.ratis.role.RoleStatus.Ratis;
 import io.millrace.metadata.ratis.state.AppliedState;
 import io.millrace.metadata.ratis.state.AppliedStateListener;
 import io.millrace.metadata.ratis.state.QuorumMember;
@@ -21,21 +48,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
-import java.util.Map;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs Ratis while this broker is in the Raft group, and the {@link MetadataObserver} while it is no voter. During a change both run. Thread-safe.
- *
- * <p>Safety does not depend on these decisions. To the group, a stopped Ratis is a peer that is down: its term, vote and log stay on the disk, and
- * it starts with them when a leader or a candidate calls.
+ * Runs Ratis while this broker is in the Raft group, and the {@link MetadataObserver} while it is no voter, as the {@link RoleStateMachine} decides.
+ * Thread-safe. This object's lock is held while files are opened and closed, and that of the state machine only for one event.
  */
 final class QuorumRole implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(QuorumRole.class);
@@ -49,28 +74,13 @@ final class QuorumRole implements Closeable {
     private final Path observerDirectory;
     private final MetadataObserver observer;
     private final ElectionTimeouts timeouts;
-    private final EarlyElection earlyElection;
     private final FirstElection firstElection = new FirstElection(InstantSource.system());
     private final Executor changes = new BlockingPool("metadata-role", 1);
-    private final AtomicBoolean changing = new AtomicBoolean();
+    private final RoleStateMachine machine;
 
-    // written with this object's lock, which is held while files are opened and closed
+    // written with this object's lock
     private volatile @Nullable RaftNode raft;
     private volatile CompletableFuture<Void> raftStart = CompletableFuture.completedFuture(null);
-    private volatile long raftStartedNanos = System.nanoTime();
-    private volatile Map<String, PeerPosition> loggedPositions = Map.of();
-    private volatile PeerPosition stoppedRaftPosition = PeerPosition.NONE;
-    /** Whether the broker would start without Ratis. */
-    private volatile boolean isOutsideGroup = true;
-
-    /** The last term whose leader this broker has tried to replace early. */
-    private volatile long earlyElectionTerm = -1;
-
-    private volatile boolean closed;
-    private volatile boolean isShuttingDown;
-
-    /** Whether a leader has announced itself, which it does only to brokers that are no voters. */
-    private volatile boolean isAnnounced;
 
     /** @param applied the newest state that the listener has received */
     QuorumRole(
@@ -85,7 +95,7 @@ final class QuorumRole implements Closeable {
         this.listener = listener;
         this.flusher = flusher;
         timeouts = new ElectionTimeouts(settings.timing().electionMin());
-        earlyElection = new EarlyElection(settings.self(), network::hasStopped, network::isConnected);
+        machine = new RoleStateMachine(new EarlyElection(settings.self(), network::hasStopped, network::isConnected));
         group = RatisProperties.group(
                 settings.metaDirectory(), settings.identity().clusterId());
         observerDirectory = RatisProperties.observer(settings.metaDirectory());
@@ -98,14 +108,12 @@ final class QuorumRole implements Closeable {
                 listener);
     }
 
-    /** Starts Ratis if the broker may be in the group. A new broker waits until the leader calls. */
     synchronized void start() throws IOException {
         observer.load();
-        Optional<PeerPosition> left = LeftGroupFile.read(observerDirectory);
-        stoppedRaftPosition = left.orElse(PeerPosition.NONE);
-        if (Files.isDirectory(group) && (left.isEmpty() || observer.position().index() < 0)) {
-            var _ = startRaft(true);
-        }
+        execute(step(new Loaded(
+                Files.isDirectory(group),
+                LeftGroupFile.read(observerDirectory),
+                observer.position().index())));
     }
 
     ElectionTimeouts timeouts() {
@@ -138,23 +146,18 @@ final class QuorumRole implements Closeable {
         // in this order, because the observer's files are deleted when Ratis has their entries
         PeerPosition observed = observer.position();
         @Nullable RaftNode node = raft;
-        return observed.max(node == null ? stoppedRaftPosition : node.position());
+        return observed.max(node == null ? query(RoleStateMachine::stoppedPosition) : node.position());
     }
 
     /** The position that a peer has confirmed to this broker as its leader, or according to the log at the start of Ratis. */
     PeerPosition confirmedBy(String peer) {
+        long appliedTerm = applied.get().term();
         return raft().filter(RaftNode::isLeader)
                 .map(leader -> leader.confirmedPositions().get(peer))
                 // the term may have changed since the check for the leader
                 .map(position -> new PeerPosition(0, position.index()))
                 .orElse(PeerPosition.NONE)
-                .max(loggedPosition(peer));
-    }
-
-    /** Once a later term is applied, the entry with that position has been applied too, or another history has replaced it. */
-    private PeerPosition loggedPosition(String peer) {
-        PeerPosition logged = loggedPositions.getOrDefault(peer, PeerPosition.NONE);
-        return applied.get().term() > logged.term() ? PeerPosition.NONE : logged;
+                .max(query(state -> state.loggedPosition(peer, appliedTerm)));
     }
 
     /** As {@link #position}, but waits while Ratis starts: it may call peers before its position is known here. */
@@ -163,45 +166,144 @@ final class QuorumRole implements Closeable {
         return position();
     }
 
-    /** Returns Ratis for the request of a peer. Starts it for a leader, and for a candidate unless the group has a leader. May block for those. */
+    /** Returns Ratis for the request of a peer. May block while it starts for a leader or a candidate. */
     RaftNode raftFor(PeerRequestType type) throws IOException {
-        boolean starts = switch (type) {
-            case APPEND_ENTRIES, INSTALL_SNAPSHOT -> true;
-            case REQUEST_VOTE -> observer.view().leader().isEmpty();
-            default -> false;
-        };
-        @Nullable RaftNode node = raft;
-        if (starts && (node == null || node.isFormerListener())) {
-            return startRaftOnDemand();
+        if (!startFor(type).isEmpty()) {
+            synchronized (this) {
+                try {
+                    execute(startFor(type));
+                } catch (IOException | RuntimeException e) {
+                    listener.failed(e);
+                    throw e;
+                }
+            }
         }
+        @Nullable RaftNode node = raft;
         if (node == null) {
             throw new IOException("Peer " + settings.self() + " is not a voter of the metadata quorum");
         }
         return node;
     }
 
-    private synchronized RaftNode startRaftOnDemand() throws IOException {
-        if (closed) {
-            throw new IOException("the peer is stopping");
-        }
+    private List<RoleEffect> startFor(PeerRequestType type) {
         @Nullable RaftNode node = raft;
         if (node != null && !node.isFormerListener()) {
-            return node;
+            return List.of();
         }
-        try {
-            stopRaft();
-            return startRaft(!applied.get().hasObservers());
-        } catch (IOException | RuntimeException e) {
-            listener.failed(e);
-            throw e;
+        return switch (type) {
+            case APPEND_ENTRIES, INSTALL_SNAPSHOT -> step(new LeaderCalled(status(view())));
+            case REQUEST_VOTE ->
+                step(new CandidateCalled(
+                        status(view()), observer.view().leader().isPresent()));
+            default -> List.of();
+        };
+    }
+
+    /** Handles the announcement of a leader. */
+    void announced(String leader, LeaderAnnouncement announcement) {
+        network.updateAddress(leader, announcement.address());
+        observer.announced(leader, announcement.term());
+        beginChangeIfDue(new LeaderAnnounced(status(view())));
+    }
+
+    /** From now on it is no failure if Ratis shuts down. */
+    void prepareShutdown() {
+        var _ = step(new ShutdownBegun());
+    }
+
+    /** Starts a change that is due, on another thread. */
+    void tick(QuorumView view) {
+        if (view.leader().isPresent()) {
+            firstElection.leaderSeen();
+        }
+        beginChangeIfDue(new Checked(status(view)));
+    }
+
+    @Override
+    public synchronized void close() {
+        var _ = step(new Closed());
+        observer.stop();
+        stopRaft();
+    }
+
+    // ---- events in, effects out
+
+    private RoleStatus status(QuorumView view) {
+        AppliedState state = applied.get();
+        return new RoleStatus(
+                ratisStatus(state),
+                new RoleStatus.Observer(
+                        observer.isRunning(), observer.position().index(), observer.outsideGroupAtNanos()),
+                view,
+                state.hasObservers());
+    }
+
+    private Ratis ratisStatus(AppliedState state) {
+        @Nullable RaftNode node = raft;
+        if (node == null) {
+            return new Ratis.Stopped();
+        }
+        return node.isAlive()
+                ? new Ratis.Running(
+                        node.isVoter(),
+                        node.leader().isPresent(),
+                        node.applied().index(),
+                        node.hasOutdatedTimeouts())
+                : new Ratis.Ended(
+                        node.isVoter(), QuorumMember.addresses(state.image()).containsKey(settings.self()));
+    }
+
+    private List<RoleEffect> step(RoleEvent event) {
+        return query(state -> state.step(event));
+    }
+
+    private <T> T query(Function<RoleStateMachine, T> query) {
+        synchronized (machine) {
+            return query.apply(machine);
         }
     }
 
-    private RaftNode startRaft(boolean mayListen) throws IOException {
+    private void beginChangeIfDue(RoleEvent event) {
+        if (step(event).contains(new BeginChange())) {
+            changes.execute(this::change);
+        }
+    }
+
+    private synchronized void change() {
+        try {
+            execute(step(new ChangeBegun(status(view()))));
+        } catch (IOException | RuntimeException e) {
+            listener.failed(e);
+        } finally {
+            var _ = step(new ChangeEnded());
+        }
+    }
+
+    /** Needs this object's lock. */
+    private void execute(List<RoleEffect> effects) throws IOException {
+        for (RoleEffect effect : effects) {
+            switch (effect) {
+                case BeginChange _ -> changes.execute(this::change);
+                case StartRatis(boolean mayListen) -> startRaft(mayListen);
+                case StopRatis _ -> stopRaft();
+                case ChangeTimeouts _ -> changeTimeouts();
+                case MarkAsLeft _ -> {
+                    LeftGroupFile.write(observerDirectory, query(RoleStateMachine::stoppedPosition));
+                    LOG.info("This broker has left the Raft group, and observes the metadata quorum");
+                }
+                case StartObserver _ -> observer.start(applied.get());
+                case StopObserver _ -> observer.stop();
+                case DeleteObserverLog _ -> observer.deleteLog();
+                case StartElection(String stoppedLeader) -> raft().ifPresent(node -> node.startElection(stoppedLeader));
+                case StopBroker _ -> throw new IOException("Ratis has shut down. The broker's log has the reason");
+            }
+        }
+    }
+
+    private void startRaft(boolean mayListen) throws IOException {
         LeftGroupFile.delete(observerDirectory);
-        isOutsideGroup = false;
         VoterWitness witness = new VoterWitness(RatisProperties.storage(settings.metaDirectory()));
-        loggedPositions = QuorumFileCheck.run(group, witness);
+        var _ = step(new RatisLogRead(QuorumFileCheck.run(group, witness)));
         QuorumLogRecovery.run(settings.metaDirectory(), group, flusher);
         SnapshotFiles.requireSupportedFeatureLevel(RatisProperties.snapshots(group));
         ListenerSupport listeners = new ListenerSupport(
@@ -213,9 +315,8 @@ final class QuorumRole implements Closeable {
         try {
             node.start();
             flusher.flush(RatisProperties.storage(settings.metaDirectory())); // a new group has its name there
-            raftStartedNanos = System.nanoTime();
+            var _ = step(new RatisStarted(System.nanoTime()));
             raft = node;
-            return node;
         } catch (IOException | RuntimeException e) {
             node.close();
             throw e;
@@ -228,93 +329,9 @@ final class QuorumRole implements Closeable {
         @Nullable RaftNode node = raft;
         if (node != null) {
             node.close();
-            stoppedRaftPosition = node.position();
+            var _ = step(new RatisStopped(node.position()));
             raft = null;
         }
-    }
-
-    /** Handles the announcement of a leader. */
-    void announced(String leader, LeaderAnnouncement announcement) {
-        network.updateAddress(leader, announcement.address());
-        observer.announced(leader, announcement.term());
-        if (!observer.isRunning()) {
-            isAnnounced = true;
-            tick(view());
-        }
-    }
-
-    /** From now on it is no failure if Ratis shuts down. */
-    void prepareShutdown() {
-        isShuttingDown = true;
-    }
-
-    /** Starts a change that is due, on another thread. */
-    void tick(QuorumView view) {
-        if (view.leader().isPresent()) {
-            firstElection.leaderSeen();
-        }
-        boolean isDue = hasRaftEnded()
-                || mustObserve()
-                || mustStopObserving()
-                || mustLeaveGroup()
-                || mustChangeTimeouts()
-                || electsEarly(view);
-        if (isDue && !closed && changing.compareAndSet(false, true)) {
-            changes.execute(() -> {
-                try {
-                    change();
-                } catch (IOException | RuntimeException e) {
-                    listener.failed(e);
-                } finally {
-                    changing.set(false);
-                }
-            });
-        }
-    }
-
-    private synchronized void change() throws IOException {
-        if (closed) {
-            return;
-        }
-        if (hasRaftEnded()) {
-            handleEndOfRaft();
-        }
-        if (mustObserve()) {
-            isAnnounced = false;
-            observer.start(applied.get());
-        } else if (mustLeaveGroup()) {
-            stopRaft();
-            LeftGroupFile.write(observerDirectory, stoppedRaftPosition);
-            isOutsideGroup = true;
-            LOG.info("This broker has left the Raft group, and observes the metadata quorum");
-        } else if (mustStopObserving()) {
-            observer.stop();
-            if (hasRaftCaughtUp()) {
-                observer.deleteLog();
-            }
-        } else if (mustChangeTimeouts()) {
-            changeTimeouts();
-        } else {
-            QuorumView view = view();
-            if (electsEarly(view)) {
-                earlyElectionTerm = view.term();
-                raft().ifPresent(node -> node.startElection(view.leader().orElseThrow()));
-            }
-        }
-    }
-
-    private boolean electsEarly(QuorumView view) {
-        return !isShuttingDown
-                && view.term() != earlyElectionTerm
-                && applied.get().hasObservers()
-                && raft().filter(RaftNode::isVoter).isPresent()
-                && earlyElection.isDue(view);
-    }
-
-    private boolean mustChangeTimeouts() {
-        return !isShuttingDown
-                && applied.get().hasObservers()
-                && raft().filter(RaftNode::hasOutdatedTimeouts).isPresent();
     }
 
     private void changeTimeouts() throws IOException {
@@ -325,52 +342,6 @@ final class QuorumRole implements Closeable {
                 factor == 1 ? "fast again" : "slow");
         raft().ifPresent(RaftNode::closeForRestart);
         stopRaft();
-        var _ = startRaft(false);
-    }
-
-    private boolean hasRaftEnded() {
-        @Nullable RaftNode node = raft;
-        return node != null && !node.isAlive() && !isShuttingDown;
-    }
-
-    /** Ratis shuts down when it loses its leader while its configuration does not make it a voter. */
-    private void handleEndOfRaft() throws IOException {
-        @Nullable RaftNode node = raft;
-        boolean isBroker = QuorumMember.addresses(applied.get().image()).containsKey(settings.self());
-        if (node != null && (node.isVoter() || !isBroker)) {
-            throw new IOException("Ratis has shut down. The broker's log has the reason");
-        }
-        stopRaft();
-    }
-
-    private boolean mustObserve() {
-        return !observer.isRunning()
-                && (isAnnounced
-                        || (applied.get().hasObservers()
-                                && raft().filter(RaftNode::isVoter).isEmpty()));
-    }
-
-    /** The leader must have said so after the start of Ratis: it may have started to add this broker since. */
-    private boolean mustLeaveGroup() {
-        return !isOutsideGroup && observer.isOutsideGroupAfter(raftStartedNanos);
-    }
-
-    private boolean mustStopObserving() {
-        return (observer.isRunning() || observer.position().index() >= 0) && hasRaftCaughtUp();
-    }
-
-    private boolean hasRaftCaughtUp() {
-        return raft().filter(node -> node.isVoter()
-                        && node.leader().isPresent()
-                        && node.applied().index()
-                                >= Math.max(0, observer.position().index()))
-                .isPresent();
-    }
-
-    @Override
-    public synchronized void close() {
-        closed = true;
-        observer.stop();
-        stopRaft();
+        startRaft(false);
     }
 }

@@ -16,7 +16,7 @@
  * Members communicate through {@link io.millrace.metadata.ratis.peer}, not through a transport of Ratis. For the reasons see
  * docs/decisions/0012-metadata-quorum-on-apache-ratis.md.
  *
- * <p>{@code QuorumRole} switches between voter and observer without a restart. A stand-alone broker loads no class of
+ * <p>{@code QuorumRole} switches between voter and observer without a restart ({@link io.millrace.metadata.ratis.role}). A stand-alone broker loads no class of
  * Ratis.
  */
 @NullMarked

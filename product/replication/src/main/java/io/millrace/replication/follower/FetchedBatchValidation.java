@@ -3,6 +3,7 @@ package io.millrace.replication.follower;
 import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
 import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * Checks the batches that a leader has sent, so that damage on its disk or on the network does not spread to this
@@ -59,6 +60,31 @@ final class FetchedBatchValidation {
             }
             nextOffset = RecordBatchFormat.lastOffset(batches, at) + 1;
             minEpoch = epoch;
+        }
+        return false;
+    }
+
+    /** Whether fetched batches leave out committed offsets. Above the high watermark, in-sync replicas get the gaps of imported batches. */
+    static boolean skipsCommitted(ByteBuffer batches, long fetchOffset, long highWatermark) {
+        long next = fetchOffset;
+        for (int at = batches.position();
+                at < batches.limit() && next < highWatermark;
+                at += RecordBatchFormat.sizeInBytes(batches, at)) {
+            long end = RecordBatchFormat.lastOffset(batches, at) + 1;
+            if (RecordBatchFormat.recordCount(batches, at) < end - next) {
+                return true;
+            }
+            next = end;
+        }
+        return false;
+    }
+
+    /** Whether there is more than transaction markers. */
+    static boolean hasRecordsOfProducers(ByteBuffer batches) {
+        for (var batch : MemoryRecords.readableRecords(batches).batches()) {
+            if (!batch.isControlBatch()) {
+                return true;
+            }
         }
         return false;
     }

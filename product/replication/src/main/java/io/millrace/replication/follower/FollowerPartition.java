@@ -1,38 +1,54 @@
 package io.millrace.replication.follower;
 
 import io.millrace.protocol.ErrorMapping;
-import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.comparison.LogSummary;
+import io.millrace.replication.follower.FollowerEffect.AdvanceLogStart;
+import io.millrace.replication.follower.FollowerEffect.Append;
+import io.millrace.replication.follower.FollowerEffect.CheckAge;
+import io.millrace.replication.follower.FollowerEffect.CheckAtLeader;
+import io.millrace.replication.follower.FollowerEffect.FetchBeforeFlush;
+import io.millrace.replication.follower.FollowerEffect.FetchNow;
+import io.millrace.replication.follower.FollowerEffect.FollowHighWatermark;
+import io.millrace.replication.follower.FollowerEffect.Keep;
+import io.millrace.replication.follower.FollowerEffect.NoteCommitted;
+import io.millrace.replication.follower.FollowerEffect.Operation;
+import io.millrace.replication.follower.FollowerEffect.Pause;
+import io.millrace.replication.follower.FollowerEffect.ReportPosition;
+import io.millrace.replication.follower.FollowerEffect.Restart;
+import io.millrace.replication.follower.FollowerEffect.RetryLater;
+import io.millrace.replication.follower.FollowerEffect.RewindAndAppend;
+import io.millrace.replication.follower.FollowerEffect.SkipRemote;
+import io.millrace.replication.follower.FollowerEffect.StartCopy;
+import io.millrace.replication.follower.FollowerEffect.Truncate;
+import io.millrace.replication.follower.FollowerEffect.WaitForSpace;
+import io.millrace.replication.follower.FollowerEvent.AgeChecked;
+import io.millrace.replication.follower.FollowerEvent.Failed;
+import io.millrace.replication.follower.FollowerEvent.Replica;
+import io.millrace.replication.follower.FollowerEvent.Requested;
+import io.millrace.replication.follower.FollowerEvent.Responded;
+import io.millrace.replication.follower.FollowerEvent.Succeeded;
+import io.millrace.replication.follower.FollowerEvent.ThrottlingEnded;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
-import io.millrace.replication.partition.RemoteHistory;
 import io.millrace.replication.throttle.CopyBacklog;
-import io.millrace.storage.LogPosition;
 import io.millrace.storage.PartitionLog;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
-import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A partition that this broker follows under one leader epoch. Reacts to the leader's responses, one at a time, on the
- * fetcher's threads; the log reports the progress of appends on its own.
+ * A partition that this broker follows under one leader epoch. Runs its {@link FollowerStateMachine}: passes it one event at a time, and executes
+ * the effects on the calling thread. Safe for any thread. The lock guards only the state machine, so nothing under it takes another lock.
  */
 final class FollowerPartition {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerPartition.class);
-    private static final ByteBuffer EMPTY = ByteBuffer.allocate(0);
-    private static final long NOT_FETCHED = -1;
 
     private final Partition partition;
     private final int leaderEpoch;
@@ -40,27 +56,7 @@ final class FollowerPartition {
     private final RecordKeeper keeper;
     private final LongSupplier nowMs;
     private final CopyBacklog backlog = new CopyBacklog();
-    /** Offset that the last request named. */
-    private volatile long fetchOffset = NOT_FETCHED;
-
-    /** The last fetch offset from which the leader was asked to check its log. */
-    private volatile long checkedOffset = NOT_FETCHED;
-
-    /** Whether the leader has served the last fetch. Otherwise it may be waiting for the summary of this log. */
-    private volatile boolean accepted;
-
-    private volatile boolean writing;
-    private volatile boolean throttled;
-
-    /** Set if the object store has failed for an empty log. The leader may have all records itself. */
-    private volatile boolean copiesAll;
-
-    private final AtomicInteger failures = new AtomicInteger();
-    /** The leader's log start offset that is being applied here. */
-    private volatile long pendingLogStart;
-
-    /** Log start offset that the last request named. Retention and the remote range raise the log's own without a request. */
-    private volatile long reportedLogStart;
+    private final FollowerStateMachine machine;
 
     /** Fetches partitions on their request. Safe for any thread. */
     interface Fetcher {
@@ -87,8 +83,11 @@ final class FollowerPartition {
         /** Asks the leader to check its log from an offset on. Completes when it has, and at once below feature level 7. */
         CompletableFuture<Void> checkAtLeader(FollowerPartition partition, long offset);
 
-        /** Pauses the partition for a while, and returns true, if its log directory has no space for these batches. */
-        boolean waitsForSpace(FollowerPartition partition, ByteBuffer batches);
+        /** Whether the partition's log directory is full, and its leader knows not to wait for this replica. */
+        boolean lacksSpace(FollowerPartition partition);
+
+        /** Pauses the partition for some seconds. */
+        void waitForSpace(FollowerPartition partition);
 
         /** Pauses the partition, for longer the more often it has failed in a row. */
         void retryLater(FollowerPartition partition, int earlierFailures);
@@ -100,6 +99,7 @@ final class FollowerPartition {
         this.fetcher = fetcher;
         this.keeper = keeper;
         this.nowMs = nowMs;
+        this.machine = new FollowerStateMachine(leaderEpoch);
     }
 
     ReplicaId id() {
@@ -119,8 +119,12 @@ final class FollowerPartition {
     }
 
     /** Whether fetched records are not in the log yet. */
-    boolean isWriting() {
-        return writing;
+    synchronized boolean isWriting() {
+        return machine.isWriting();
+    }
+
+    private synchronized boolean isAccepted() {
+        return machine.isAccepted();
     }
 
     PartitionLog log() {
@@ -146,271 +150,137 @@ final class FollowerPartition {
             long end = log.end().offset();
             long durable = log.durableEnd().offset();
             int lastEpoch = log.latestEpoch().orElse(-1);
-            LogSummary summary = accepted ? null : partition.logSummary();
+            LogSummary summary = isAccepted() ? null : partition.logSummary();
             if (end == log.end().offset()) { // otherwise the values may not belong together
-                fetchOffset = end;
                 long logStart = partition.durableLogStart();
-                reportedLogStart = logStart;
+                var _ = step(new Requested(end, logStart));
                 return new FetchPosition(new FollowerPosition(leaderEpoch, logStart, end, durable), lastEpoch, summary);
             }
         }
     }
 
+    /** The quota allows more bytes. From now on new durable offsets are reported again, also if no records follow. */
+    void throttlingEnded() {
+        var _ = step(new ThrottlingEnded());
+    }
+
     void handleResponse(PartitionData response, FetchResponseAppends appends) {
-        PartitionLog log = log();
-        if (log.end().offset() != fetchOffset) {
-            fetcher.positionChanged(this); // the log has changed since the request: the response does not continue it
-            return;
+        var replica = new Replica(
+                log(), partition.highWatermark().offset(), partition.isLogContinuous(), fetcher.lacksSpace(this));
+        handle(new Responded(response, replica), appends);
+    }
+
+    /** @param appends of the response from which the event follows */
+    void handle(FollowerEvent event, FetchResponseAppends appends) {
+        List<FollowerEffect> effects = step(event);
+        for (int i = 0; i < effects.size(); i++) {
+            execute(effects.get(i), appends);
         }
-        FollowerAction action = FollowerAction.of(response, log, leaderEpoch);
-        accepted = action instanceof FollowerAction.Append;
-        switch (action) {
-            case FollowerAction.Append _ -> {
-                if (!copiesAll && RemoteHistory.canReplace(log)) {
-                    skipRemote(response);
-                } else {
-                    append(response, appends);
+    }
+
+    private synchronized List<FollowerEffect> step(FollowerEvent event) {
+        return machine.step(event);
+    }
+
+    private void execute(FollowerEffect effect, FetchResponseAppends appends) {
+        switch (effect) {
+            case ReportPosition _ -> fetcher.positionChanged(this);
+            case FollowHighWatermark(long offset) -> partition.followHighWatermark(leaderEpoch, offset);
+            case NoteCommitted(long start, long end) -> partition.leaderHasCommitted(leaderEpoch, start, end);
+            case Append append -> {
+                if (!fetcher.throttle(this, append.batches(), append.leaderHighWatermark())) {
+                    throttlingEnded();
                 }
+                partition.append(new FollowerAppend(this, append, appends));
             }
-            case FollowerAction.SkipRemote _ -> skipRemote(response);
-            case FollowerAction.Truncate(long offset) -> {
+            case FetchBeforeFlush _ -> appends.leaderHasMore();
+            case FetchNow _ -> fetcher.fetch(this);
+            case Pause _ -> fetcher.pause(this);
+            case WaitForSpace _ -> fetcher.waitForSpace(this);
+            case RetryLater(String cause, int earlierFailures) -> {
+                LOG.debug("{}: fetching from the leader failed; retrying. {}", partition.id(), cause);
+                fetcher.retryLater(this, earlierFailures);
+            }
+            case StartCopy _ -> partition.copyStarted();
+            case CheckAge(Responded responded, ByteBuffer batches) ->
+                handle(new AgeChecked(responded, batches, OutdatedLog.hasOldEnd(log(), nowMs.getAsLong())), appends);
+            case Operation operation -> {
+                var _ = start(operation, appends)
+                        .whenComplete((_, failure) -> handle(
+                                failure == null ? new Succeeded(operation) : new Failed(operation, failure.toString()),
+                                appends));
+            }
+        }
+    }
+
+    private CompletableFuture<?> start(Operation operation, FetchResponseAppends appends) {
+        return switch (operation) {
+            case CheckAtLeader(long offset, Optional<String> corruption) -> {
+                corruption.ifPresent(reason ->
+                        LOG.warn("{}: the leader sent corrupt records; fetching again. {}", partition.id(), reason));
+                yield fetcher.checkAtLeader(this, offset);
+            }
+            case RewindAndAppend rewind -> rewindAndAppend(rewind, appends);
+            case Truncate(long offset, Optional<Keep> keep) -> {
                 LOG.info(
                         "{}: truncating to offset {}, where the log diverges from its leader's",
                         partition.id(),
                         offset);
-                truncate(() -> keepCommitted(response, offset), ownLog -> ownLog.truncate(offset));
+                yield copyAside(keep).thenCompose(_ -> partition.truncate(leaderEpoch, log -> log.truncate(offset)));
             }
-            case FollowerAction.Restart(long offset) -> {
-                LOG.info(
-                        "{}: deleting all records, since the leader has none of them any more; continuing at offset {}",
-                        partition.id(),
-                        offset);
-                truncate(() -> keepCommitted(response, offset), ownLog -> ownLog.restart(offset));
-            }
-            case FollowerAction.Retry(Errors cause) -> retryLater(cause.name());
-        }
+            case Restart restart -> restart(restart);
+            case SkipRemote(Optional<Keep> keep) ->
+                copyAside(keep).thenCompose(_ -> partition.services().restartBehindRemote(partition, leaderEpoch));
+            case AdvanceLogStart(long offset) -> advanceLogStart(offset);
+        };
     }
 
-    private void append(PartitionData response, FetchResponseAppends appends) {
-        ByteBuffer batches = EMPTY;
-        if (response.records() instanceof MemoryRecords records) {
-            try {
-                batches = FetchedBatchValidation.newBatches(records.buffer(), fetchOffset);
-            } catch (CorruptRecordException corrupt) {
-                LOG.warn(
-                        "{}: the leader sent corrupt records; fetching again. {}",
-                        partition.id(),
-                        corrupt.getMessage());
-                checkAtLeader(() -> retryLater("corrupt records"));
-                return;
-            }
-            if (checkedOffset != fetchOffset && isImplausible(batches)) {
-                checkAtLeader(() -> fetcher.fetch(this));
-                return;
-            }
-        }
-        PartitionLog log = log();
-        if (fetchOffset == log.logStartOffset()) {
-            partition.copyStarted();
-        } else if (isOutdated(log, batches, response.highWatermark())) {
-            fetchFromStart(log);
-            return;
-        }
-        failures.setPlain(0);
-        if (response.lastStableOffset() >= 0) { // unknown while the high watermark may be behind an earlier leader's
-            partition.leaderHasCommitted(leaderEpoch, response.logStartOffset(), response.highWatermark());
-        }
-        if (fetcher.waitsForSpace(this, batches)) {
-            batches = EMPTY;
-        }
-        long first = batches.hasRemaining() ? RecordBatchFormat.baseOffset(batches, 0) : fetchOffset;
-        if (first < fetchOffset) {
-            restartAtBatch(first, batches, response.highWatermark(), appends);
-            return;
-        }
-        if (batches.hasRemaining()) {
-            writing = true;
-            throttled = true; // set before the call: the fetcher may end the throttling at once, on another thread
-            if (!fetcher.throttle(this, batches, response.highWatermark())) {
-                throttled = false;
-            }
-            partition.append(new FollowerAppend(this, batches, fetchOffset, response.highWatermark(), appends));
-        } else {
-            partition.followHighWatermark(leaderEpoch, response.highWatermark());
-        }
-        advanceLogStart(response.logStartOffset());
-    }
-
-    private boolean isOutdated(PartitionLog log, ByteBuffer batches, long highWatermark) {
-        return log.config().cleanup().compacts()
-                && !partition.isLogContinuous()
-                && OutdatedLog.skipsCommitted(batches, fetchOffset, highWatermark)
-                && OutdatedLog.hasOldEnd(log, nowMs.getAsLong());
-    }
-
-    private void fetchFromStart(PartitionLog log) {
-        long start = log.logStartOffset();
-        LOG.warn(
-                "{}: fetching the whole log again, because the leader may have removed tombstones or transaction markers"
-                        + " behind its end at offset {}",
-                partition.id(),
-                fetchOffset);
-        truncate(() -> keeper.keep(log, start, RecordKeeper.Reason.OUTDATED), ownLog -> ownLog.restart(start));
-    }
-
-    /** Base offset and leader epoch lie outside the checksum. Only the leader can tell whether unusual values are damage. */
-    private boolean isImplausible(ByteBuffer batches) {
-        PartitionLog log = log();
-        boolean mayStartWithinBatch = batches.hasRemaining() && fetchOffset == log.logStartOffset();
-        long expected =
-                mayStartWithinBatch ? Math.min(fetchOffset, RecordBatchFormat.baseOffset(batches, 0)) : fetchOffset;
-        return FetchedBatchValidation.hasUnusualHeader(
-                batches,
-                expected,
-                log.config().cleanup().compacts(),
-                log.latestEpoch().orElse(-1),
-                leaderEpoch);
-    }
-
-    private void checkAtLeader(Runnable next) {
-        long offset = fetchOffset;
-        fetcher.pause(this);
-        var _ = fetcher.checkAtLeader(this, offset).whenComplete((_, failure) -> {
-            if (failure == null) {
-                checkedOffset = offset;
-                next.run();
-            } else {
-                retryLater(failure.toString());
-            }
-        });
-    }
-
-    /**
-     * Appends a batch that begins before the log's end. This happens when the leader's log starts within a batch, and
-     * this empty log started at the same offset: the leader sends the whole batch. So the log restarts at the batch's
-     * base offset, and later advances its start to the leader's.
-     */
-    private void restartAtBatch(long baseOffset, ByteBuffer batches, long highWatermark, FetchResponseAppends appends) {
-        writing = true;
+    /** Holds the buffer of the response until the append does. */
+    private CompletableFuture<?> rewindAndAppend(RewindAndAppend rewind, FetchResponseAppends appends) {
+        long offset = rewind.append().offset();
         appends.add();
-        var _ = partition
-                .truncate(
-                        leaderEpoch,
-                        log -> baseOffset < log.logStartOffset() ? log.restart(baseOffset) : log.truncate(baseOffset))
-                .whenComplete((_, failure) -> {
-                    if (failure == null) {
-                        partition.append(new FollowerAppend(this, batches, baseOffset, highWatermark, appends));
-                    } else {
-                        writing = false;
-                        retryLater(failure.toString());
-                    }
+        return partition
+                .truncate(leaderEpoch, log -> rewind.restarts() ? log.restart(offset) : log.truncate(offset))
+                .thenRun(() -> partition.append(new FollowerAppend(this, rewind.append(), appends)))
+                .whenComplete((_, _) -> {
                     appends.written();
                     appends.completed();
                 });
     }
 
-    /**
-     * The log has written or rejected an append.
-     *
-     * @param highWatermark the leader's, from the same response
-     */
-    void written(long highWatermark, FetchResponseAppends appends) {
-        writing = false;
-        partition.followHighWatermark(leaderEpoch, highWatermark);
-        if (highWatermark > log().end().offset()) {
-            appends.leaderHasMore();
-        }
-        reportPosition();
-    }
-
-    /** An append is durable or has failed. */
-    void completed(Errors error, @Nullable String message) {
-        if (error == Errors.NONE) {
-            reportPosition();
+    private CompletableFuture<?> restart(Restart restart) {
+        if (restart.keep()
+                .filter(keep -> keep.reason() == RecordKeeper.Reason.OUTDATED)
+                .isPresent()) {
+            LOG.warn(
+                    "{}: fetching the whole log again, because the leader may have removed tombstones or transaction markers"
+                            + " behind its end at offset {}",
+                    partition.id(),
+                    log().end().offset());
         } else {
-            retryLater(error + ": " + message);
+            LOG.info(
+                    "{}: deleting all records, since the leader has none of them any more; continuing at offset {}",
+                    partition.id(),
+                    restart.offset());
         }
+        return copyAside(restart.keep())
+                .thenCompose(_ -> partition.truncate(leaderEpoch, log -> log.restart(restart.offset())));
     }
 
-    /** The quota allows more bytes. From now on new durable offsets are reported again, also if no records follow. */
-    void throttlingEnded() {
-        throttled = false;
+    private CompletableFuture<Void> copyAside(Optional<Keep> records) {
+        return records.map(keep -> keeper.keep(log(), keep.fromOffset(), keep.reason()))
+                .orElseGet(() -> CompletableFuture.completedFuture(null));
     }
 
-    private void reportPosition() {
-        if (!throttled) {
-            fetcher.positionChanged(this);
-        }
-    }
-
-    /**
-     * Deletes the records that the leader has deleted, and reports the new start offset: a DeleteRecords request may
-     * wait for it.
-     */
-    private void advanceLogStart(long leaderLogStart) {
-        PartitionLog log = log();
-        if (leaderLogStart > Math.min(log.logStartOffset(), reportedLogStart)
-                && leaderLogStart > pendingLogStart
-                && leaderLogStart <= log.end().offset()) {
-            pendingLogStart = leaderLogStart;
-            var _ = partition.advanceLogStart(leaderLogStart).whenComplete((_, failure) -> {
-                if (failure == null) {
-                    fetcher.fetch(this);
-                } else if (ErrorMapping.isLogDeleted(failure)) {
-                    LOG.debug("{}: deleted before its log start could advance", partition.id());
-                } else {
-                    LOG.warn(
-                            "{}: cannot advance the log start offset to the leader's, {}; retrying",
-                            partition.id(),
-                            leaderLogStart,
-                            failure);
-                    pendingLogStart = 0;
-                }
-            });
-        }
-    }
-
-    /** Saves the records from an offset on, if the response shows that the leader lacks committed ones. */
-    private CompletableFuture<Void> keepCommitted(PartitionData response, long offset) {
-        // A compacted leader can lack a whole epoch. The epoch before it then covers its offsets, and nothing is lost.
-        long leaderEnd = Math.max(offset, response.divergingEpoch().endOffset());
-        return leaderEnd < partition.highWatermark().offset()
-                ? keeper.keep(log(), offset, RecordKeeper.Reason.CONFLICT)
-                : CompletableFuture.completedFuture(null);
-    }
-
-    private void truncate(
-            Supplier<CompletableFuture<Void>> keepRecords,
-            Function<PartitionLog, CompletableFuture<LogPosition>> truncation) {
-        fetcher.pause(this);
-        var _ = keepRecords
-                .get()
-                .thenCompose(_ -> partition.truncate(leaderEpoch, truncation))
-                .whenComplete((_, failure) -> {
-                    if (failure == null) {
-                        fetcher.fetch(this);
-                    } else {
-                        retryLater(failure.toString());
-                    }
-                });
-    }
-
-    private void skipRemote(PartitionData response) {
-        fetcher.pause(this);
-        var _ = keepCommitted(response, RemoteHistory.range(log()).endOffset())
-                .thenCompose(_ -> partition.services().restartBehindRemote(partition, leaderEpoch))
-                .whenComplete((_, failure) -> {
-                    if (failure == null) {
-                        fetcher.fetch(this);
-                    } else {
-                        copiesAll = true;
-                        retryLater(failure.toString());
-                    }
-                });
-    }
-
-    private void retryLater(String cause) {
-        LOG.debug("{}: fetching from the leader failed; retrying. {}", partition.id(), cause);
-        fetcher.retryLater(this, failures.getAndIncrement());
+    private CompletableFuture<?> advanceLogStart(long offset) {
+        return partition.advanceLogStart(offset).whenComplete((_, failure) -> {
+            if (failure != null && !ErrorMapping.isLogDeleted(failure)) {
+                LOG.warn(
+                        "{}: cannot advance the log start offset to the leader's, {}; retrying",
+                        partition.id(),
+                        offset,
+                        failure);
+            }
+        });
     }
 }

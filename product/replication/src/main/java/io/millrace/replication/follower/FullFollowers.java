@@ -3,10 +3,8 @@ package io.millrace.replication.follower;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.InternalTopics;
-import java.nio.ByteBuffer;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.record.internal.MemoryRecords;
 
 /**
  * Rules for followers in a full log directory. They store no records of producers, which would use up the reserve that the metadata needs. They
@@ -29,19 +27,8 @@ public final class FullFollowers {
         return mayStop(image, brokerId, partition) ? Math.min(configuredNanos, LAG_MAX_NANOS) : configuredNanos;
     }
 
-    /** Whether a follower in a full directory leaves these batches for later. It stores them until leaders know not to wait for it. */
-    static boolean postpones(ClusterImage image, int brokerId, TopicIdPartition partition, ByteBuffer batches) {
-        if (mayStop(image, brokerId, partition)) {
-            for (var batch : MemoryRecords.readableRecords(batches).batches()) {
-                if (!batch.isControlBatch()) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    private static boolean mayStop(ClusterImage image, int brokerId, TopicIdPartition partition) {
+    /** Whether a follower in a full directory may leave records for later. It stores them until leaders know not to wait for it. */
+    static boolean mayStop(ClusterImage image, int brokerId, TopicIdPartition partition) {
         return FullDisks.isMarked(image, brokerId) && !InternalTopics.contains(partition.topic(), partition.topicId());
     }
 }

@@ -1,8 +1,6 @@
 package io.millrace.replication.follower;
 
-import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.PartitionLog;
-import java.nio.ByteBuffer;
 import org.apache.kafka.common.KafkaException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -15,21 +13,6 @@ final class OutdatedLog {
     private static final Logger LOG = LoggerFactory.getLogger(OutdatedLog.class);
 
     private OutdatedLog() {}
-
-    /** Whether fetched batches leave out committed offsets. Above the high watermark, in-sync replicas get the gaps of imported batches. */
-    static boolean skipsCommitted(ByteBuffer batches, long fetchOffset, long highWatermark) {
-        long next = fetchOffset;
-        for (int at = batches.position();
-                at < batches.limit() && next < highWatermark;
-                at += RecordBatchFormat.sizeInBytes(batches, at)) {
-            long end = RecordBatchFormat.lastOffset(batches, at) + 1;
-            if (RecordBatchFormat.recordCount(batches, at) < end - next) {
-                return true;
-            }
-            next = end;
-        }
-        return false;
-    }
 
     /** Whether a tombstone behind the log's end may have expired. Half of the retention is a margin for the clocks of producers. */
     static boolean hasOldEnd(PartitionLog log, long nowMs) {

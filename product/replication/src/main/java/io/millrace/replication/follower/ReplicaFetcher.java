@@ -207,18 +207,19 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     }
 
     @Override
-    public boolean waitsForSpace(FollowerPartition follower, ByteBuffer batches) {
+    public boolean lacksSpace(FollowerPartition follower) {
         if (!follower.log().isInFullDirectory()) {
             return false;
         }
         follower.partition().foundFullDirectory();
-        if (!FullFollowers.postpones(
+        return FullFollowers.mayStop(
                 environment.metadata().image(),
                 replicaState.get().replicaId(),
-                follower.partition().id(),
-                batches)) {
-            return false;
-        }
+                follower.partition().id());
+    }
+
+    @Override
+    public void waitForSpace(FollowerPartition follower) {
         pause(follower);
         if (waitingForSpace.add(follower)) {
             schedule(FullFollowers.FETCH_INTERVAL_MS, () -> {
@@ -228,7 +229,6 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
                 }
             });
         }
-        return true;
     }
 
     /** The leader checks what it copies, so the copy itself is not needed. */

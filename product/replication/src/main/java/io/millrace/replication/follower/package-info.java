@@ -4,7 +4,8 @@
  * <pre>
  * ReplicaFetchers       assigns partitions to fetchers, one or more for each leader
  * ReplicaFetcher        sends fetches to one leader; FollowerFetchSession decides what they contain
- * FollowerPartition     reacts to the response for one partition: appends, truncates or retries (FollowerAction)
+ * FollowerStateMachine  decides about the response for one partition: append, truncate or retry
+ * FollowerPartition     executes those decisions
  * FetchResponseAppends  tracks the appends of one response
  * </pre>
  */

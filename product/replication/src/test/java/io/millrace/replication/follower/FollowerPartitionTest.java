@@ -282,8 +282,13 @@ class FollowerPartitionTest implements FollowerPartition.Fetcher {
     }
 
     @Override
-    public boolean waitsForSpace(FollowerPartition partition, ByteBuffer batches) {
+    public boolean lacksSpace(FollowerPartition partition) {
         return isFull;
+    }
+
+    @Override
+    public void waitForSpace(FollowerPartition partition) {
+        calls.add("waitForSpace");
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.replication.TranscriptLog;
 import io.millrace.replication.comparison.FollowerLog;
 import io.millrace.replication.comparison.LogSummary;
 import io.millrace.replication.comparison.Verdict;
@@ -57,10 +58,9 @@ import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
 import io.millrace.storage.AppendOutcome;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogPosition;
+import io.millrace.system.transcript.TranscriptLine;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -94,49 +94,12 @@ final class Transcript {
     private @Nullable PartitionStateMachine machine;
     private PartitionImage image = new PartitionImage(List.of(1, 2, 3), List.of(1, 2, 3), BROKER, 0, 0);
     private int minInSync;
-    private TranscriptLog log = new TranscriptLog("");
+    private TranscriptLog log = new TranscriptLog();
     private long nowNanos;
     private long lastRoundNanos;
     private String describedRole = "";
     private @Nullable ApplyVerdict verdict;
     private @Nullable InSyncChange proposal;
-
-    /** The words of a line: a command, perhaps one argument, and options of the form name=value. */
-    private record Line(String command, String argument, Map<String, String> options) {
-        static Line parse(String text) {
-            List<String> words = List.of(text.split(" +", -1));
-            Map<String, String> options = new HashMap<>();
-            String argument = "";
-            for (String word : words.subList(1, words.size())) {
-                int equals = word.indexOf('=');
-                if (equals < 0) {
-                    argument = word;
-                } else {
-                    options.put(word.substring(0, equals), word.substring(equals + 1));
-                }
-            }
-            return new Line(words.getFirst(), argument, options);
-        }
-
-        int number() {
-            return Integer.parseInt(argument);
-        }
-
-        String text(String name, String otherwise) {
-            return Objects.requireNonNullElse(options.remove(name), otherwise);
-        }
-
-        int number(String name, long otherwise) {
-            return Integer.parseInt(text(name, Long.toString(otherwise)));
-        }
-
-        List<Integer> ids(String name, List<Integer> otherwise) {
-            String ids = options.remove(name);
-            return ids == null
-                    ? otherwise
-                    : Arrays.stream(ids.split(",", -1)).map(Integer::valueOf).toList();
-        }
-    }
 
     private static final class Append extends PartitionAppend {
         private final String name;
@@ -187,17 +150,13 @@ final class Transcript {
     }
 
     /** Returns the effects of a line. */
-    List<String> run(String text) {
+    List<String> run(TranscriptLine line) {
         output.clear();
-        Line line = Line.parse(text);
-        run(line);
-        if (!line.options().isEmpty()) {
-            throw new IllegalArgumentException("Unknown options " + line.options() + " in: " + text);
-        }
+        apply(line);
         return List.copyOf(output);
     }
 
-    private void run(Line line) {
+    private void apply(TranscriptLine line) {
         int epoch = image.leaderEpoch();
         switch (line.command()) {
             case "start" -> start(line, false);
@@ -238,7 +197,7 @@ final class Transcript {
             case "force" -> step(new ComparisonForced());
             case "applied" -> applied();
             case "consume" -> consume(line.number("epoch", -1));
-            default -> throw new IllegalArgumentException("Unknown command in a transcript: " + line.command());
+            default -> throw line.unknownCommand();
         }
     }
 
@@ -246,7 +205,7 @@ final class Transcript {
         return new BrokerRegistration(id, Uuid.ONE_UUID, BROKER_EPOCH, List.of(), null, fenced);
     }
 
-    private PartitionImage nextImage(Line line) {
+    private PartitionImage nextImage(TranscriptLine line) {
         image = new PartitionImage(
                 line.ids("replicas", image.replicas()),
                 line.ids("isr", image.inSync()),
@@ -259,7 +218,7 @@ final class Transcript {
         return image;
     }
 
-    private void start(Line line, boolean foundOnDisk) {
+    private void start(TranscriptLine line, boolean foundOnDisk) {
         minInSync = line.number("min-isr", 2);
         machine = new PartitionStateMachine(ID, new LeaderAndEpoch(BROKER, nextImage(line)), minInSync);
         unwritten.clear();
@@ -270,21 +229,13 @@ final class Transcript {
         describeRole();
     }
 
-    private static TranscriptLog log(Line line) {
-        TranscriptLog described = new TranscriptLog(line.text("log", ""));
-        described.committed = line.number("committed", 0);
-        described.lostEnd = line.number("lost-end", -1);
-        described.remoteEnd(line.number("remote-end", 0));
-        return described;
-    }
-
-    private void open(Line line) {
-        log = log(line);
+    private void open(TranscriptLine line) {
+        log = TranscriptLog.of(line);
         step(new LogDurable(log.end()));
         step(new LogOpened(log));
     }
 
-    private void append(Line line, Origin origin, short acks, int leaderEpoch) {
+    private void append(TranscriptLine line, Origin origin, short acks, int leaderEpoch) {
         long deadline = nowNanos + TIMEOUT_NANOS;
         step(new AppendRequested(
                 new Append(line.argument(), line.number("records", 1), origin, acks, leaderEpoch, deadline)));
@@ -301,7 +252,7 @@ final class Transcript {
         }
     }
 
-    private void fetch(Line line) {
+    private void fetch(TranscriptLine line) {
         int offset = line.number("offset", 0);
         var position = new FollowerPosition(
                 line.number("epoch", image.leaderEpoch()),
@@ -314,7 +265,7 @@ final class Transcript {
         step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers, demoted));
     }
 
-    private void leaderResponds(Line line) {
+    private void leaderResponds(TranscriptLine line) {
         int epoch = line.number("epoch", image.leaderEpoch());
         int highWatermark = line.number("high-watermark", 0);
         step(new LeaderCommitted(epoch, new PartitionRole.CommittedRange(0, highWatermark)));
@@ -346,8 +297,8 @@ final class Transcript {
         step(new RecordsDeleted(offset, new Deletion(offset)));
     }
 
-    private void report(Line line) {
-        var follower = new FollowerLog(line.number(), BROKER_EPOCH, LogSummary.of(log(line), -1));
+    private void report(TranscriptLine line) {
+        var follower = new FollowerLog(line.number(), BROKER_EPOCH, LogSummary.of(TranscriptLog.of(line), -1));
         step(new FollowerReported(image.leaderEpoch(), follower, brokers, false));
         checkComparison();
     }

@@ -82,10 +82,9 @@ public final class MetadataObserver {
         return view;
     }
 
-    /** Whether the leader has said, after this {@link System#nanoTime}, that this broker has no part in the Raft group. */
-    public boolean isOutsideGroupAfter(long nanos) {
-        OptionalLong at = outsideGroupAt;
-        return at.isPresent() && at.getAsLong() - nanos > 0;
+    /** The {@link System#nanoTime} of the last fetch, if the leader has answered that this broker has no part in the Raft group. */
+    public OptionalLong outsideGroupAtNanos() {
+        return outsideGroupAt;
     }
 
     public boolean isRunning() {

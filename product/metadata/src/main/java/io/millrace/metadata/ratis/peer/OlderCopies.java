@@ -11,6 +11,9 @@ import java.util.Set;
  * voter has more. Pure; not thread-safe.
  */
 public final class OlderCopies {
+    /** This broker can win the next election again. But if all other voters are older copies too, no election helps. */
+    private static final int STEP_DOWNS_MAX = 5;
+
     private final String self;
 
     /** The handshakes of other voters since this broker last had a leader or a new entry. */
@@ -20,6 +23,7 @@ public final class OlderCopies {
     private final Map<String, PeerPosition> excused = new HashMap<>();
 
     private long heardAtIndex = -1;
+    private long rejectionsAsLeader;
 
     private record Heard(PeerPosition stated, PeerPosition confirmed) {
         boolean isOlderCopy() {
@@ -29,6 +33,15 @@ public final class OlderCopies {
 
     /** The quorum as this broker knows it. */
     public record Quorum(PeerPosition own, boolean hasLeader, Set<String> voters) {}
+
+    /** The reaction of a broker that a peer has rejected as an older copy. */
+    public enum Reaction {
+        STOP_BROKER,
+        STEP_DOWN,
+        /** Tells the operator to replace the metadata of that peer. */
+        WARN,
+        NONE
+    }
 
     public OlderCopies(String self) {
         this.self = self;
@@ -60,6 +73,26 @@ public final class OlderCopies {
         }
         heard.forEach((voter, each) -> excused.put(voter, each.confirmed));
         return PositionVerdict.EXCUSE;
+    }
+
+    /**
+     * Once a majority has continued with this broker, the peer has the history that must end. It learns that from the entries of a leader, but
+     * accepts none from this broker. So another voter has to lead.
+     *
+     * @param hasCommittedWithOthers whether a group of several voters has committed an entry since Ratis started here
+     */
+    public Reaction rejected(boolean hasCommittedWithOthers, boolean isLeader) {
+        if (!hasCommittedWithOthers) {
+            return Reaction.STOP_BROKER;
+        }
+        if (!isLeader) {
+            return Reaction.NONE;
+        }
+        long earlier = rejectionsAsLeader++;
+        if (earlier < STEP_DOWNS_MAX) {
+            return Reaction.STEP_DOWN;
+        }
+        return earlier == STEP_DOWNS_MAX ? Reaction.WARN : Reaction.NONE;
     }
 
     private boolean isNewestOfOlderCopies(Quorum quorum) {

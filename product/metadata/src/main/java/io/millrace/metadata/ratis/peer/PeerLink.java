@@ -250,10 +250,8 @@ final class PeerLink {
     }
 
     private static InetSocketAddress resolve(String address) throws IOException {
-        int colon = address.lastIndexOf(':');
         try {
-            String host = address.substring(0, Math.max(0, colon)).replaceAll("^\\[|\\]$", "");
-            return HostAddresses.OF_PROCESS.resolve(host, Integer.parseInt(address.substring(colon + 1)));
+            return HostAddresses.OF_PROCESS.resolve(address);
         } catch (IllegalArgumentException e) {
             throw new IOException("Invalid address \"" + address + "\": expected HOST:PORT", e);
         }

@@ -10,6 +10,7 @@ import io.millrace.simulation.client.PartitionProducer;
 import io.millrace.simulation.cluster.Cluster;
 import io.millrace.simulation.cluster.WorkloadTopics;
 import io.millrace.simulation.runtime.Timeline;
+import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.common.config.TopicConfig;
@@ -37,18 +38,7 @@ final class RetentionWorkload {
     RetentionWorkload(Cluster cluster, RecordChecker records) {
         this.cluster = cluster;
         this.records = records;
-        logs = new LogChecker(
-                cluster,
-                WorkloadTopics.RETAINED,
-                1,
-                records,
-                (_, batches, position) -> records.onDeletionRequested(
-                        0,
-                        Math.max(
-                                0,
-                                RecordBatchFormat.lastOffset(batches, position)
-                                        + 1
-                                        - RETENTION_BYTES / RECORD_BYTES_MAX)));
+        logs = new LogChecker(cluster, WorkloadTopics.RETAINED, 1, records, new RetentionBound());
         producer = new PartitionProducer(
                 new Client(cluster, "aging", HOST, WorkloadTopics.RETAINED),
                 0,
@@ -56,6 +46,20 @@ final class RetentionWorkload {
                 records);
         consumer =
                 new PartitionConsumer(new Client(cluster, "retained", HOST + 1, WorkloadTopics.RETAINED), 0, records);
+    }
+
+    /** Each batch that a leader writes lets it delete older ones. */
+    private final class RetentionBound implements LogChecker.BatchListener {
+        @Override
+        public void onBatch(int broker, ByteBuffer batches, int position) {
+            onBatchOfFormerLeader(batches, position);
+        }
+
+        @Override
+        public void onBatchOfFormerLeader(ByteBuffer batches, int position) {
+            long end = RecordBatchFormat.lastOffset(batches, position) + 1;
+            records.onDeletionRequested(0, Math.max(0, end - RETENTION_BYTES / RECORD_BYTES_MAX));
+        }
     }
 
     void start() {

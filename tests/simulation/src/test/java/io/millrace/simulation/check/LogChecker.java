@@ -61,6 +61,9 @@ public final class LogChecker {
     public interface BatchListener {
         /** @param position start of the batch in the buffer */
         void onBatch(int broker, ByteBuffer batches, int position);
+
+        /** The same for a broker that has missed the end of its leadership. It commits the batch only if its followers have missed that too. */
+        default void onBatchOfFormerLeader(ByteBuffer batches, int position) {}
     }
 
     public LogChecker(Cluster cluster, String topic, int partitions, RecordChecker records, BatchListener listener) {
@@ -151,6 +154,8 @@ public final class LogChecker {
             if (known == null) {
                 if (isLeader(replica)) {
                     listener.onBatch(replica.host(), batches, position);
+                } else {
+                    listener.onBatchOfFormerLeader(batches, position);
                 }
             } else if (known != checksum) {
                 violations.add(
@@ -162,7 +167,6 @@ public final class LogChecker {
         }
     }
 
-    /** A broker that has missed the end of its leadership still writes, but commits nothing. */
     private boolean isLeader(Replica replica) {
         return cluster.quorum()
                 .latest()

@@ -89,7 +89,9 @@ public final class LogWriter {
     boolean append(AppendTask task, boolean mayFlush) throws IOException {
         LogConfig config = state.config();
         if (!volume.takesSpace(task.sizeInBytes())
-                && (task.append().origin() == Origin.CLIENT || task.append().origin() == Origin.IMPORT)) {
+                && (task.append().origin() == Origin.CLIENT
+                        || task.append().origin() == Origin.IMPORT
+                        || volume.isOutOfSpace())) {
             task.refuse(Errors.KAFKA_STORAGE_ERROR, "the volume of " + volume.path() + " is nearly full");
             return true;
         }

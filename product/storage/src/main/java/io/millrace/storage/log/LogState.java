@@ -325,6 +325,14 @@ public final class LogState {
         newListener.durable(durable);
     }
 
+    /**
+     * The offset before which retention may delete. As in Kafka, that is the high watermark. Without a listener nothing advances it, and the
+     * stored one may be old.
+     */
+    public synchronized long retentionLimit() {
+        return listener == null ? durable.offset() : Math.min(durable.offset(), committed());
+    }
+
     /** Sets a listener that was told of a larger end than the log has now. */
     public synchronized void listenAfterTruncation(LogListener newListener) {
         listener = newListener;

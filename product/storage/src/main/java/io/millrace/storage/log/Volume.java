@@ -41,6 +41,8 @@ public final class Volume {
     private static final long WARNING_INTERVAL_MS = 1_000;
     private static final long MAX_DEFAULT_RESERVE_BYTES = 1 << 30;
 
+    private static final long MAX_METADATA_RESERVE_BYTES = 256 << 20;
+
     /** Name of the directory that has the logs. */
     public static final String TOPICS = "topics";
 
@@ -68,6 +70,7 @@ public final class Volume {
     private final FlushTimes flushTimes = new FlushTimes();
     private volatile DamageReports damageReports = DamageReports.NONE;
     private volatile boolean shortOfSpace;
+    private volatile boolean outOfSpace;
     private volatile long totalBytes;
     /** Free bytes above the reserve at the last check, less the bytes written since. */
     private final AtomicLong remainingSpace = new AtomicLong();
@@ -316,10 +319,21 @@ public final class Volume {
     /** Accounts for bytes that are about to be written. Returns false if they would use the reserve. */
     public boolean takesSpace(int bytes) {
         appendedBytes.addAndGet(bytes);
-        if (remainingSpace.addAndGet(-bytes) < 0 && !shortOfSpace) {
+        long remaining = remainingSpace.addAndGet(-bytes);
+        if (shortOfSpace ? !outOfSpace && reachesMetadataReserve(remaining) : remaining < 0) {
             checkSpace();
         }
         return !shortOfSpace;
+    }
+
+    /** Whether only the last part of the reserve is free. No log may use that, because the broker stops if it cannot write its metadata. */
+    public boolean isOutOfSpace() {
+        return outOfSpace;
+    }
+
+    private boolean reachesMetadataReserve(long aboveReserve) {
+        long reserve = reserveBytes(config, totalBytes);
+        return aboveReserve + reserve < Math.min(reserve / 2, MAX_METADATA_RESERVE_BYTES);
     }
 
     public Optional<Preallocator> preallocator() {
@@ -367,6 +381,13 @@ public final class Volume {
                         path,
                         isShort ? "is nearly full. Appends are rejected" : "has free space again");
             }
+            boolean isOut = reachesMetadataReserve(left);
+            if (isOut && !outOfSpace) {
+                LOG.warn(
+                        "The volume of {} has space only for the metadata. Offset commits and transactions are rejected too",
+                        path);
+            }
+            outOfSpace = isOut;
             shortOfSpace = isShort;
         } catch (IOException e) {
             LOG.warn("Cannot read the free space of the volume of {}: {}", path, e.toString());

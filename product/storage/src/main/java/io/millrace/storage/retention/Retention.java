@@ -1,7 +1,6 @@
 package io.millrace.storage.retention;
 
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.LogPosition;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
@@ -37,7 +36,7 @@ final class Retention {
     private static CompletableFuture<?> apply(SegmentedLog log, boolean mayRoll, EvictionGuard guard) {
         LogState state = log.state();
         LogConfig config = state.config();
-        LogPosition durable = state.durable();
+        long limit = state.retentionLimit();
         long start = state.localStartOffset();
         SegmentList segments = state.segments();
         List<RetentionRules.SegmentAge> ages = new ArrayList<>();
@@ -57,8 +56,8 @@ final class Retention {
         if (config.tiering().enabled()) {
             return Eviction.apply(log, config, segments, ages, mayRoll, guard);
         }
-        long newStart = RetentionRules.newStart(
-                ages, config, start, durable.offset(), log.volume().expiryMs());
+        long newStart =
+                RetentionRules.newStart(ages, config, start, limit, log.volume().expiryMs());
         if (newStart == start) {
             return CompletableFuture.completedFuture(null);
         }

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigResource;
@@ -36,6 +37,13 @@ public record ElectionSettings(
                 image.moves().maintenance().keySet(),
                 SlowBrokers.brokers(image),
                 FullDisks.brokers(image));
+    }
+
+    /** Orders brokers by how well they suit as a leader, the best first. */
+    public Comparator<Integer> leaderPreference() {
+        return Comparator.<Integer, Boolean>comparing(withFullDisk::contains)
+                .thenComparing(slow::contains)
+                .thenComparing(inMaintenance::contains);
     }
 
     /** The dynamic durability of a topic; null if each broker uses its own default. */

@@ -232,9 +232,7 @@ public final class PartitionChangeBuilder {
         return Stream.concat(first, replicas.stream())
                 .filter(this::canLeadCleanly)
                 .sorted(Comparator.<Integer, Boolean>comparing(damaged::contains)
-                        .thenComparing(settings.withFullDisk()::contains)
-                        .thenComparing(settings.slow()::contains)
-                        .thenComparing(settings.inMaintenance()::contains))
+                        .thenComparing(settings.leaderPreference()))
                 .findFirst()
                 .orElse(NO_LEADER);
     }

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -20,12 +21,16 @@ import org.jspecify.annotations.Nullable;
  * one append after the other, so the cost does not depend on the number of partitions. Safe for any thread.
  */
 public final class ReplicaWaits {
+    /** A follower needs this long at most to learn of a new partition or leader, to open its log and to send its first fetch. */
+    private static final long FIRST_FETCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private final int brokerId;
     private final Supplier<ClusterImage> images;
     private final LongSupplier nanoTime;
     private final Map<Integer, Stopwatch> byBroker = new ConcurrentHashMap<>();
     private final LongAdder writtenBytes = new LongAdder();
 
+    /** @param startNanos in the future if the follower has not fetched the partition yet */
     private record TimedAppend(Partition partition, int leaderEpoch, long endOffset, long startNanos) {}
 
     private static final class Stopwatch {
@@ -82,7 +87,9 @@ public final class ReplicaWaits {
             if (replica == brokerId || state.leader() == brokerId) {
                 Stopwatch watch = byBroker.computeIfAbsent(replica, _ -> new Stopwatch());
                 if (watch.running == null && shouldKeepUp(replica, state)) {
-                    watch.start(new TimedAppend(partition, state.leaderEpoch(), endOffset, nanoTime.getAsLong()));
+                    long delayNanos = replica == brokerId || partition.hasFetched(replica) ? 0 : FIRST_FETCH_NANOS;
+                    watch.start(new TimedAppend(
+                            partition, state.leaderEpoch(), endOffset, nanoTime.getAsLong() + delayNanos));
                 }
             }
         }

@@ -22,6 +22,7 @@ import io.millrace.metadata.ratis.RatisMetadataLog;
 import io.millrace.metadata.ratis.RatisSettings;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
 import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.system.HostAddresses;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
@@ -175,7 +176,8 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
 
     /** Whether an address is that of this broker, perhaps with another name of its host. */
     private boolean isSelf(String other) {
-        return other.equals(address) || JoinClient.resolve(other).equals(JoinClient.resolve(address));
+        return other.equals(address)
+                || HostAddresses.OF_PROCESS.resolve(other).equals(HostAddresses.OF_PROCESS.resolve(address));
     }
 
     /**

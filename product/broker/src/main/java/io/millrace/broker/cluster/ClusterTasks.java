@@ -155,7 +155,7 @@ final class ClusterTasks implements AutoCloseable {
                 members.values().forEach(this::updateAddress);
             }
             controller.tick(image, now);
-            demotions.tick(image, controller.term());
+            demotions.tick(controller.term());
             handover.tick(image, demotions.isDemoting(brokerId), now);
             @Nullable ProduceLatency meter = latency;
             long latencyNanos = meter == null ? 0 : meter.tick(now);

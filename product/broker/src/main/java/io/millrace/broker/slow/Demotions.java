@@ -47,18 +47,18 @@ public final class Demotions {
     }
 
     /** @param term in which this broker is the controller; empty if it is not */
-    public synchronized void tick(ClusterImage image, OptionalLong term) {
+    public synchronized void tick(OptionalLong term) {
         long nowNanos = nanoTime.getAsLong();
         if (nowNanos - lastNanos < INTERVAL_NANOS) {
             return;
         }
         lastNanos = nowNanos;
+        boolean isSettled = submitted.isDone(); // before the image, which otherwise may lack the last decision
+        ClusterImage image = metadata.image();
         if (term.isEmpty() || policy.isIdle(image)) {
             policy.observe(image, nowNanos);
-        } else if (submitted.isDone()) {
-            // The earlier image may lack the last decision.
-            ClusterImage latest = metadata.image();
-            policy.decide(latest, minWaitMs.applyAsLong(latest), nowNanos)
+        } else if (isSettled) {
+            policy.decide(image, minWaitMs.applyAsLong(image), nowNanos)
                     .ifPresent(decision -> submit(decision, term.getAsLong()));
         }
     }

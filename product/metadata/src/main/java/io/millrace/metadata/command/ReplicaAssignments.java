@@ -1,11 +1,9 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FullDisks;
+import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
-import io.millrace.metadata.SlowBrokers;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -51,9 +49,7 @@ final class ReplicaAssignments {
                     + " are fenced or in controlled shutdown.");
         }
         int leader = active.stream()
-                .sorted(Comparator.<Integer, Boolean>comparing(id -> FullDisks.isMarked(image, id))
-                        .thenComparing(id -> SlowBrokers.isMarked(image, id))
-                        .thenComparing(image.moves()::isInMaintenance))
+                .sorted(ElectionSettings.of(image, "").leaderPreference())
                 .findFirst()
                 .orElseThrow();
         return new PartitionImage(replicas, active, leader, 0, 0);

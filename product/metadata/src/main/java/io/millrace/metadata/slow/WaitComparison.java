@@ -62,6 +62,9 @@ final class WaitComparison {
 
     /** @param demoted brokers whose waits say nothing about other brokers */
     Optional<Outlier> judge(int brokerId, Limit limit, Set<Integer> demoted) {
+        if (waits.stream().noneMatch(wait -> wait.involves(brokerId) && isLong(wait, limit))) {
+            return Optional.empty();
+        }
         List<Wait> own = new ArrayList<>();
         List<Wait> others = new ArrayList<>();
         for (Wait wait : waits) {
@@ -69,11 +72,14 @@ final class WaitComparison {
                 (wait.involves(brokerId) ? own : others).add(wait);
             }
         }
+        others.sort(Comparator.comparingLong(Wait::ms));
         List<Evidence> found = new ArrayList<>();
         for (Wait wait : own) {
-            long usualMs = usualMs(wait, others);
-            if (wait.replica == brokerId && usualMs != Evidence.NO_COMPARISON && exceeds(wait, usualMs, limit)) {
-                found.add(new Evidence(wait.isFlush() ? Symptom.DISK : Symptom.FOLLOWER, wait.ms, usualMs));
+            if (wait.replica == brokerId && isLong(wait, limit)) {
+                long usualMs = usualMs(wait, others);
+                if (usualMs != Evidence.NO_COMPARISON && wait.ms >= limit.factor * usualMs) {
+                    found.add(new Evidence(wait.isFlush() ? Symptom.DISK : Symptom.FOLLOWER, wait.ms, usualMs));
+                }
             }
         }
         found.addAll(
@@ -87,11 +93,14 @@ final class WaitComparison {
     private List<Evidence> asLeader(List<Wait> forFollowers, List<Wait> others, Limit limit) {
         List<Evidence> found = new ArrayList<>();
         for (Wait wait : forFollowers) {
+            if (!isLong(wait, limit)) {
+                continue;
+            }
             long usualMs = usualMs(wait, others);
             boolean isStuck =
                     wait.ms >= STUCK_MS && wait.bytesPerSecond <= LIGHT_BYTES_PER_SECOND && forFollowers.size() > 1;
             if ((usualMs != Evidence.NO_COMPARISON || isStuck)
-                    && exceeds(wait, Math.max(usualMs, flushMs(wait.replica)), limit)) {
+                    && wait.ms >= limit.factor * Math.max(usualMs, flushMs(wait.replica))) {
                 found.add(new Evidence(Symptom.LEADER, wait.ms, usualMs));
             }
         }
@@ -103,24 +112,25 @@ final class WaitComparison {
         return report == null ? 0 : report.waitMs().getOrDefault(brokerId, 0L);
     }
 
-    /** The upper median, so that one of two slow brokers is no outlier beside a fast one. */
+    /**
+     * The upper median, so that one of two slow brokers is no outlier beside a fast one.
+     *
+     * @param others the shortest first
+     */
     private static long usualMs(Wait wait, List<Wait> others) {
         long[] comparable = others.stream()
                 .filter(other -> other.isFlush() == wait.isFlush())
                 .filter(other -> 2 * other.bytesPerSecond + LIGHT_BYTES_PER_SECOND >= wait.bytesPerSecond)
                 .mapToLong(Wait::ms)
-                .sorted()
                 .toArray();
         return comparable.length == 0 ? Evidence.NO_COMPARISON : comparable[comparable.length / 2];
     }
 
-    private boolean exceeds(Wait wait, long usualMs, Limit limit) {
+    private boolean isLong(Wait wait, Limit limit) {
         boolean isWarmingUp = Stream.of(wait.reporter, wait.replica)
                 .map(reports::get)
                 .filter(Objects::nonNull)
                 .anyMatch(WorkReport::isWarmingUp);
-        return !wait.isRare
-                && wait.ms / (isWarmingUp ? WARM_UP_FACTOR : 1) >= limit.minMs
-                && wait.ms >= limit.factor * usualMs;
+        return !wait.isRare && wait.ms / (isWarmingUp ? WARM_UP_FACTOR : 1) >= limit.minMs;
     }
 }

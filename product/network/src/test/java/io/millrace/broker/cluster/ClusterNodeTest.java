@@ -32,6 +32,7 @@ import io.millrace.metadata.slow.DemotionPolicy;
 import io.millrace.network.NetworkConfig;
 import io.millrace.network.NetworkServer;
 import io.millrace.system.BlockingPool;
+import io.millrace.system.HostAddresses;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -104,7 +105,7 @@ class ClusterNodeTest {
     private ClusterNode startStandalone() throws Exception {
         ClusterNode node = ClusterNode.openStandalone(settings("first"), router);
         apply(node, new CreateCluster(node.identity().clusterId(), FeatureLevel.LATEST));
-        register(node, JoinClient.resolve(address).getPort());
+        register(node, HostAddresses.OF_PROCESS.resolve(address).getPort());
         node.serve(new OneLogDir(), server, NO_WORK);
         return node;
     }

@@ -413,6 +413,11 @@ public final class Partition {
         return shell.query(machine -> machine.isAwaiting(brokerId, leaderEpoch, endOffset));
     }
 
+    /** Whether this broker leads, and a follower has fetched in this leader epoch. */
+    public boolean hasFetched(int brokerId) {
+        return shell.query(machine -> machine.hasFetched(brokerId));
+    }
+
     /** Whether the periodic checks have to go on. If not, {@link PartitionServices#startChecks} is called when they are needed again. */
     public boolean continuesChecks() {
         return shell.continuesChecks();

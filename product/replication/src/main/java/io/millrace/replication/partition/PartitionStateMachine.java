@@ -210,6 +210,10 @@ final class PartitionStateMachine {
                 : role instanceof Leader leader && leader.followers().lacks(brokerId, endOffset);
     }
 
+    boolean hasFetched(int brokerId) {
+        return role instanceof Elected elected && !elected.followers().lacks(brokerId, 0);
+    }
+
     /** Whether the passing of time can change anything: an append can time out, or a follower can fall behind. False for an idle partition. */
     boolean needsChecks() {
         if (!(role instanceof Elected elected) || !elected.followers().hasFollowers()) {

@@ -1,11 +1,11 @@
 package io.millrace.server.tls;
 
-import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.network.peer.PlainPeerSockets;
 import io.millrace.network.peer.TlsPeerSockets;
 import io.millrace.security.ClusterKey;
 import io.millrace.security.tls.BrokerTls;
 import io.millrace.server.tls.TlsChangeCheck.TlsAnswer;
+import io.millrace.system.HostAddresses;
 import java.io.IOException;
 import java.net.Socket;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ public record TlsProbe(@Nullable BrokerTls own) implements TlsChangeCheck.Probe 
     public TlsAnswer withTls(String address) {
         BrokerTls tls = own == null ? new BrokerTls(ClusterKey.random()) : own;
         try (Socket socket = new TlsPeerSockets(tls, false).get()) {
-            socket.connect(JoinClient.resolve(address), TIMEOUT_MS);
+            socket.connect(HostAddresses.OF_PROCESS.resolve(address), TIMEOUT_MS);
             return TlsAnswer.SAME_KEY;
         } catch (IOException e) {
             return switch (e) {
@@ -35,6 +35,6 @@ public record TlsProbe(@Nullable BrokerTls own) implements TlsChangeCheck.Probe 
 
     @Override
     public boolean acceptsPlaintext(String address) {
-        return PlainPeerSockets.isAcceptedAt(JoinClient.resolve(address), TIMEOUT_MS);
+        return PlainPeerSockets.isAcceptedAt(HostAddresses.OF_PROCESS.resolve(address), TIMEOUT_MS);
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster.join;
 
+import io.millrace.system.HostAddresses;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -34,7 +35,7 @@ public record IdentityProbe(Uuid process, Uuid directory) {
     public static Optional<IdentityProbe> ask(Supplier<Socket> sockets, String address) {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try (Socket socket = sockets.get()) {
-                socket.connect(JoinClient.resolve(address), TIMEOUT_MS);
+                socket.connect(HostAddresses.OF_PROCESS.resolve(address), TIMEOUT_MS);
                 socket.setSoTimeout(TIMEOUT_MS);
                 DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
                 out.writeLong(MAGIC);

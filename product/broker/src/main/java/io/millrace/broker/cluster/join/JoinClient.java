@@ -11,7 +11,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
@@ -115,7 +114,7 @@ public final class JoinClient {
     /** Tries to connect to an address. Returns the reason if that fails. */
     public static Optional<String> connectFailure(String address) {
         try (Socket socket = new Socket()) {
-            socket.connect(resolve(address), CONNECT_MS_MAX);
+            socket.connect(HostAddresses.OF_PROCESS.resolve(address), CONNECT_MS_MAX);
             return Optional.empty();
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
@@ -124,7 +123,7 @@ public final class JoinClient {
 
     private JoinResponse send(String address) {
         try (Socket socket = sockets.get()) {
-            socket.connect(resolve(address), CONNECT_MS_MAX);
+            socket.connect(HostAddresses.OF_PROCESS.resolve(address), CONNECT_MS_MAX);
             socket.setSoTimeout(RESPONSE_MS_MAX);
             request.write(new DataOutputStream(new BufferedOutputStream(socket.getOutputStream())));
             return JoinResponse.read(new DataInputStream(socket.getInputStream()));
@@ -142,12 +141,5 @@ public final class JoinClient {
         if (!problem.equals(problems.put(address, problem))) {
             LOG.info("Waiting for {} to admit this broker: {}", address, problem);
         }
-    }
-
-    /** @param address HOST:PORT, with an IPv6 address in brackets */
-    public static InetSocketAddress resolve(String address) {
-        int colon = address.lastIndexOf(':');
-        String host = address.substring(0, colon).replaceAll("^\\[|\\]$", "");
-        return HostAddresses.OF_PROCESS.resolve(host, Integer.parseInt(address.substring(colon + 1)));
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster.join;
 
+import io.millrace.system.HostAddresses;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetAddress;
@@ -28,7 +29,7 @@ public final class ReachabilityCheck {
             return;
         }
         Optional<String> remote = others.stream()
-                .filter(other -> !isOnThisMachine(JoinClient.resolve(other)))
+                .filter(other -> !isOnThisMachine(HostAddresses.OF_PROCESS.resolve(other)))
                 .findFirst();
         if (remote.isPresent()) {
             throw new IOException("Other brokers cannot connect to this one: it listens at " + address
@@ -37,7 +38,7 @@ public final class ReachabilityCheck {
                     + command(
                             dataDirectory,
                             remote.get(),
-                            JoinClient.resolve(address).getPort())
+                            HostAddresses.OF_PROCESS.resolve(address).getPort())
                     + " (or with --listen SSL://HOST:PORT if the others use TLS)");
         }
     }
@@ -53,7 +54,7 @@ public final class ReachabilityCheck {
 
     private static String command(Path dataDirectory, String other, int port) {
         return "millrace start --data " + dataDirectory + " --join " + other + " --listen "
-                + Utils.formatAddress(localHostTowards(JoinClient.resolve(other)), port) + " --insecure";
+                + Utils.formatAddress(localHostTowards(HostAddresses.OF_PROCESS.resolve(other)), port) + " --insecure";
     }
 
     /** This machine's address on the route to another one. Sends nothing. */

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -45,6 +46,7 @@ public final class MeasuredCluster implements AutoCloseable {
     private final int replicas;
     private final ServerProcesses processes;
     private int topics;
+    private IntFunction<List<String>> commandPrefix = _ -> List.of();
 
     public MeasuredCluster(BrokerProgram program, int port, int brokers) throws IOException {
         this.program = program;
@@ -75,10 +77,17 @@ public final class MeasuredCluster implements AutoCloseable {
         return (System.nanoTime() - start) / 1e6;
     }
 
+    /** Sets words that precede the command of each broker that starts later, by its id. */
+    public void prefixCommands(IntFunction<List<String>> prefix) {
+        commandPrefix = prefix;
+    }
+
     /** Configures a new broker, and returns the command that starts it. */
     public List<String> prepare(int broker) throws IOException, InterruptedException {
         requireFree(port + broker);
-        return program.command(place(broker));
+        List<String> command = new ArrayList<>(commandPrefix.apply(broker));
+        command.addAll(program.command(place(broker)));
+        return command;
     }
 
     /** Starts a killed broker again, and waits until it serves. */

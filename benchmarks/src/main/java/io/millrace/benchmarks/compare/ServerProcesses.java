@@ -51,7 +51,7 @@ public final class ServerProcesses implements AutoCloseable {
         return output;
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 

@@ -6,6 +6,9 @@ enum Event {
     OLD_RECORDS("Old records"),
     COMPACTION("Compaction"),
     UPLOADS("Uploads"),
+    SLOW_DISK("Slow disk"),
+    DISK_STAYS_SLOW("Disk stays slow"),
+    DISK_RECOVERS("Disk recovers"),
     ROLLING_RESTART("Rolling restart"),
     KILLED_LEADER("Killed leader"),
     LEADER_RETURNS("Leader returns"),
@@ -19,9 +22,10 @@ enum Event {
         this.label = label;
     }
 
-    /** Returns the kill that precedes a return, and otherwise this event. */
+    /** Returns the fault that this event continues or ends, and otherwise this event. */
     Event cause() {
         return switch (this) {
+            case DISK_STAYS_SLOW, DISK_RECOVERS -> SLOW_DISK;
             case LEADER_RETURNS -> KILLED_LEADER;
             case CONTROLLER_RETURNS -> KILLED_CONTROLLER;
             default -> this;

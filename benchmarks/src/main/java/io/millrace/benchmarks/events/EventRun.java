@@ -30,6 +30,11 @@ import org.apache.kafka.common.utils.Utils;
 final class EventRun {
     private static final int PARTITIONS = 24;
 
+    private static final Duration SLOW_FLUSH = Duration.ofSeconds(6);
+
+    /** Producers should be back at their usual latency after this. */
+    private static final Duration RECOVERY = Duration.ofSeconds(15);
+
     /** With the defaults, a run would mostly wait for these timers. */
     private static final String SHORT_INTERVALS = """
             leader.imbalance.check.interval.seconds=5
@@ -67,6 +72,11 @@ final class EventRun {
                 var sampler = new LoadThreads()) {
             sampler.start(() -> timeline.sampleCpu(sampler));
             attempt("The run", () -> {
+                var disks = new SlowDisks(cluster.processes().directory());
+                if (events.contains(Event.SLOW_DISK)) {
+                    disks.compile();
+                    cluster.prefixCommands(disks::commandPrefix);
+                }
                 timeline.note("Starting the cluster");
                 cluster.start();
                 try (var admin = new ClusterAdmin(cluster, timeline, waitMax)) {
@@ -150,11 +160,25 @@ final class EventRun {
     /** Does the work that is no part of the event. The returned task causes the event, and ends when it is confirmed. */
     private LoadThreads.Task prepare(Event event, MeasuredCluster cluster, BrokerChanges brokers) throws Exception {
         Callable<StoredTopic> newTopic = () -> new StoredTopic(cluster, brokers.admin(), options.megabytes());
+        var disks = new SlowDisks(cluster.processes().directory());
         return switch (event) {
             case QUIET -> () -> Thread.sleep(options.period().multipliedBy(2));
             case OLD_RECORDS -> newTopic.call()::read;
             case COMPACTION -> newTopic.call()::compact;
             case UPLOADS -> newTopic.call()::upload;
+            case SLOW_DISK ->
+                () -> {
+                    disks.delay((brokers.admin().controller() + 1) % ClusterAdmin.BROKERS, SLOW_FLUSH);
+                    Thread.sleep(RECOVERY);
+                };
+            case DISK_STAYS_SLOW -> () -> Thread.sleep(options.period());
+            case DISK_RECOVERS ->
+                () -> {
+                    for (int broker = 0; broker < ClusterAdmin.BROKERS; broker++) {
+                        disks.delay(broker, Duration.ZERO);
+                    }
+                    brokers.restore();
+                };
             case ROLLING_RESTART -> brokers::restartInTurn;
             case KILLED_LEADER -> brokers::killLeader;
             case KILLED_CONTROLLER -> brokers::killController;

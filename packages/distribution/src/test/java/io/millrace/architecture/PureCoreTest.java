@@ -12,26 +12,34 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the decisions of a partition depend on nothing but their events. */
+/** Checks that the decisions of a partition, a follower and the quorum depend on nothing but their events. */
 class PureCoreTest {
-    private static final String PARTITION = "io.millrace.replication.partition";
-    private static final JavaClasses REPLICATION = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            .importPackages("io.millrace.replication");
+            .importPackages(
+                    "io.millrace.replication",
+                    "io.millrace.metadata.ratis.role",
+                    "io.millrace.metadata.ratis.election",
+                    "io.millrace.metadata.ratis.peer");
 
-    /** The state machine, and all classes of its module that it uses, also through others. */
-    private static final Set<JavaClass> CORE = usedBy(REPLICATION.get(PARTITION + ".PartitionStateMachine"));
+    /** The state machines, and all classes of those packages that they use, also through others. */
+    private static final Set<JavaClass> CORE = usedBy(
+            "replication.partition.PartitionStateMachine",
+            "replication.follower.FollowerStateMachine",
+            "metadata.ratis.role.RoleStateMachine",
+            "metadata.ratis.peer.OlderCopies");
 
-    private static Set<JavaClass> usedBy(JavaClass root) {
+    private static Set<JavaClass> usedBy(String... roots) {
         Set<JavaClass> found = new HashSet<>();
-        Deque<JavaClass> pending = new ArrayDeque<>(List.of(root));
+        Deque<JavaClass> pending = new ArrayDeque<>();
+        Stream.of(roots).forEach(name -> pending.add(CLASSES.get("io.millrace." + name)));
         while (!pending.isEmpty()) {
             JavaClass next = pending.remove();
-            if (REPLICATION.contain(next.getName()) && found.add(next)) {
+            if (CLASSES.contain(next.getName()) && found.add(next)) {
                 next.getDirectDependenciesFromSelf().forEach(use -> pending.add(use.getTargetClass()));
             }
         }
@@ -48,12 +56,14 @@ class PureCoreTest {
                 .orShould()
                 .dependOnClassesThat()
                 .haveNameMatching("java\\.lang\\.(System|Thread)|.*\\.(Partition|PartitionShell|PartitionLog|LogStore)")
-                .check(REPLICATION.that(describe("core", CORE::contains)));
+                .check(CLASSES.that(describe("core", CORE::contains)));
     }
 
     @Test
     void coreHasNoSynchronizedOrVolatileMembers() {
-        assertThat(CORE).extracting(JavaClass::getSimpleName).contains("Followers", "ReplicaComparison");
+        assertThat(CORE)
+                .extracting(JavaClass::getSimpleName)
+                .contains("Followers", "ReplicaComparison", "EarlyElection");
         assertThat(CORE.stream().flatMap(type -> type.getMembers().stream()))
                 .noneMatch(member -> member.getModifiers().contains(JavaModifier.SYNCHRONIZED)
                         || member.getModifiers().contains(JavaModifier.VOLATILE));

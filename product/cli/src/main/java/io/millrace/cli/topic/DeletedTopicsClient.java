@@ -9,8 +9,10 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.migration.admin.AdminResponses;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.jspecify.annotations.Nullable;
 
 /** Lists, restores and frees deleted topics. */
@@ -32,8 +34,17 @@ public record DeletedTopicsClient(Admin admin) {
         AdminCommand.operations(admin).call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name));
     }
 
+    /** A broker that is short of space frees a deleted topic by itself, and may have been faster. */
     void free(String topicId) {
-        AdminCommand.operations(admin).call(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(topicId));
+        try {
+            AdminCommand.operations(admin).call(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(topicId));
+        } catch (UnknownTopicIdException notKept) {
+            boolean isRestored = AdminResponses.await(admin.listTopics().listings()).stream()
+                    .anyMatch(topic -> topic.topicId().toString().equals(topicId));
+            if (isRestored) {
+                throw notKept;
+            }
+        }
     }
 
     /** @param id null if the user has named none */

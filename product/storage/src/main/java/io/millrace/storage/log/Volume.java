@@ -333,7 +333,7 @@ public final class Volume {
 
     private boolean reachesMetadataReserve(long aboveReserve) {
         long reserve = reserveBytes(config, totalBytes);
-        return aboveReserve + reserve < Math.min(reserve / 2, MAX_METADATA_RESERVE_BYTES);
+        return Math.max(0, aboveReserve + reserve) < Math.min(reserve / 2, MAX_METADATA_RESERVE_BYTES);
     }
 
     public Optional<Preallocator> preallocator() {

@@ -1,5 +1,7 @@
 package io.millrace.storage.retention;
 
+import io.millrace.storage.LogListener;
+import io.millrace.storage.LogPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -91,6 +93,38 @@ class RetentionTest {
 
         assertThat(log.logStartOffset()).isEqualTo(2);
         assertThat(log.end().offset()).isEqualTo(5);
+    }
+
+    @Test
+    void keepsRecordsAboveTheHighWatermarkOfAPartition() throws Exception {
+        LogConfig config = TestConfigs.retention(250, 1_000, -1);
+        DiskLogStore store = open(config);
+        PartitionLog log = store.open(TestStore.EVENTS, config).join();
+        log.listen(new LogListener() {
+            @Override
+            public void appended(LogPosition end) {}
+
+            @Override
+            public void durable(LogPosition end) {}
+
+            @Override
+            public void truncated(LogPosition end) {}
+
+            @Override
+            public void failed(Throwable cause) {
+                throw new AssertionError(cause);
+            }
+        });
+        append(log, 8_000);
+        append(log, 8_000);
+
+        log.committed(1);
+        applyRetention(store);
+        assertThat(log.logStartOffset()).isEqualTo(1);
+
+        log.committed(2);
+        applyRetention(store);
+        assertThat(log.logStartOffset()).isEqualTo(2);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.storage.store;
 
+import io.millrace.storage.log.Volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -439,7 +440,7 @@ class DiskLogStoreTest {
     }
 
     @Test
-    void rejectsOnlyAppendsOfClientsWithoutFreeSpace() throws Exception {
+    void rejectsAppendsOfClientsInTheReserveAndAllInItsLastPart() throws Exception {
         Random random = new Random(1);
         SimDisk disk = new SimDisk(() -> 0, random);
         ManualWorkers workers = new ManualWorkers();
@@ -448,21 +449,25 @@ class DiskLogStoreTest {
         PartitionLog log = store.open(TestStore.EVENTS, LogConfig.DEFAULTS).join();
         List<AppendOutcome> outcomes = new ArrayList<>();
 
-        disk.usableBytes(1_000);
+        long reserve = Volume.reserveBytes(LogStoreConfig.of(Path.of("/data")), disk.totalBytes(Path.of("/data")));
+
+        disk.usableBytes(reserve - 1);
         store.tick();
         append(log, outcomes);
         log.append(LogAppend.of(Batches.batch(1, "a"), 0, LogAppend.Origin.COORDINATOR, outcomes::add));
+        workers.drain(random);
+        disk.usableBytes(1_000);
+        store.tick();
+        log.append(LogAppend.of(Batches.batch(1, "b"), 0, LogAppend.Origin.COORDINATOR, outcomes::add));
         workers.drain(random);
         disk.usableBytes(1L << 40);
         store.tick();
         append(log, outcomes);
         workers.drain(random);
 
-        assertThat(outcomes.get(0))
-                .isInstanceOfSatisfying(
-                        AppendOutcome.Refused.class,
-                        refused -> assertThat(refused.error()).isEqualTo(Errors.KAFKA_STORAGE_ERROR));
-        assertThat(outcomes.subList(1, 3)).allMatch(AppendOutcome.Appended.class::isInstance);
+        assertThat(outcomes)
+                .map(outcome -> outcome instanceof AppendOutcome.Refused refused ? refused.error() : Errors.NONE)
+                .containsExactly(Errors.KAFKA_STORAGE_ERROR, Errors.NONE, Errors.KAFKA_STORAGE_ERROR, Errors.NONE);
         store.close();
     }
 }

@@ -13,30 +13,12 @@ import java.util.List;
 
 /** Delays the flushes of brokers, with a library that the dynamic linker loads before the C library. */
 final class SlowFlushes {
-    /** A delay that is in progress ends when it is lowered. */
-    private static final String SOURCE = """
-            #include <stdio.h>
-            #include <stdlib.h>
-            #include <sys/syscall.h>
-            #include <unistd.h>
-            static long delay_ms(void) {
-              long ms = 0;
-              FILE *file = fopen(getenv("FLUSH_DELAY_FILE"), "re");
-              if (file) { if (fscanf(file, "%ld", &ms) != 1) ms = 0; fclose(file); }
-              return ms;
-            }
-            static void delay(void) { for (long ms = 0; ms < delay_ms(); ms += 10) usleep(10000); }
-            int fsync(int file) { delay(); return syscall(SYS_fsync, file); }
-            int fdatasync(int file) { delay(); return syscall(SYS_fdatasync, file); }
-            """;
-
     private final Path directory;
 
     SlowFlushes(Path directory) {
         Prerequisite.command("cc");
         this.directory = directory;
-        ForkedCommand.of("cc", "-shared", "-fPIC", "-o", library().toString(), "-xc", "-")
-                .input(SOURCE)
+        ForkedCommand.of("cc", "-shared", "-fPIC", "-o", library().toString(), "src/test/resources/slow-flushes.c")
                 .run()
                 .assertSucceeded();
     }

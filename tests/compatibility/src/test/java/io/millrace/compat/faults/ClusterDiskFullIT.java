@@ -1,6 +1,7 @@
 package io.millrace.compat.faults;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.millrace.compat.ClusterMetadata;
 import io.millrace.compat.JavaClients;
@@ -10,17 +11,26 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 
-/** The disk of one of three brokers becomes full, and later has space again. */
+/** The disks of three brokers become full, and later have space again. */
 class ClusterDiskFullIT {
     private static final String TOPIC = "orders";
+    private static final String WIDE = "wide";
+    private static final int WIDE_PARTITIONS = 50;
     private static final int MB = 1 << 20;
 
     /** More megabytes than the volume has left. */
@@ -63,6 +73,75 @@ class ClusterDiskFullIT {
             cluster.awaitInSync(TOPIC);
             assertThat(cluster.clients().readAll(TOPIC, 1)).hasSize(RECORDS);
         }
+    }
+
+    @Test
+    void offsetCommitsLeaveSpaceForTheMetadataSoThatATopicCanBeDeleted() throws Exception {
+        MountedVolume.prerequisite();
+        try (var first = MountedVolume.inMemory(64);
+                var second = MountedVolume.inMemory(64);
+                var third = MountedVolume.inMemory(64);
+                var cluster = StartedCluster.start("all-full", 0, Map.of())) {
+            List<MountedVolume> volumes = List.of(first, second, third);
+            for (MountedVolume volume : volumes) {
+                cluster.addBroker(
+                        "all-full",
+                        Map.of(
+                                "log.dirs",
+                                volume.path().resolve("data").toString(),
+                                "log.dir.reserve.bytes",
+                                "" + 16 * MB,
+                                "offsets.topic.num.partitions",
+                                "1"));
+            }
+            cluster.brokers().forEach(broker -> broker.expectFailures(MountedVolume.DISK_ERRORS));
+            ClusterMetadata.awaitThreeVoters(cluster.clients());
+            try (var admin = cluster.clients().admin()) {
+                JavaClients.done(admin.createTopics(List.of(
+                                new NewTopic(TOPIC, 1, (short) 3), new NewTopic(WIDE, WIDE_PARTITIONS, (short) 1)))
+                        .all());
+                cluster.awaitInSync(TOPIC);
+                awaitCommit(admin);
+                try (var producer = cluster.clients().producer(Map.of("retries", 0))) {
+                    repeatUntilRejected(() -> producer.send(new ProducerRecord<>(TOPIC, "x".repeat(900_000)))
+                            .get());
+                }
+                repeatUntilRejected(() -> commit(admin));
+                assertThat(volumes).allMatch(volume -> volume.usableBytes() > 4 * MB);
+
+                cluster.broker(0).millrace("topic", "delete", TOPIC, "--now").assertSucceeded();
+
+                awaitCommit(admin);
+            }
+        }
+    }
+
+    /** Ends at the latest when the volumes must be full. */
+    private static void repeatUntilRejected(Callable<?> write) {
+        assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> {
+            for (int i = 0; i < 1_000; i++) {
+                write.call();
+            }
+        });
+    }
+
+    private static void awaitCommit(Admin admin) {
+        Awaitility.await("a commit")
+                .atMost(Duration.ofMinutes(2))
+                .ignoreException(ExecutionException.class)
+                .until(() -> commit(admin));
+    }
+
+    /** Writes 200 KB. */
+    private static boolean commit(Admin admin) throws ExecutionException, InterruptedException {
+        Map<TopicPartition, OffsetAndMetadata> offsets = IntStream.range(0, WIDE_PARTITIONS)
+                .boxed()
+                .collect(Collectors.toMap(
+                        index -> new TopicPartition(WIDE, index), _ -> new OffsetAndMetadata(0, "x".repeat(4_000))));
+        admin.alterConsumerGroupOffsets("group", offsets, new AlterConsumerGroupOffsetsOptions().timeoutMs(15_000))
+                .all()
+                .get();
+        return true;
     }
 
     private static TopicPartitionInfo partition(Admin admin) {

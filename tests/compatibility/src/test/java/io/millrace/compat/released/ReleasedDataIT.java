@@ -19,6 +19,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +39,7 @@ import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -62,6 +64,11 @@ class ReleasedDataIT {
 
     /** Feature level 10. A single broker after a recovery, whose unknown topic "ledger" has missed an abort and a commit. */
     private static final String LEVEL_10 = "/released/level-10/";
+
+    /**
+     * Feature level 11. The cluster of level 9, killed while broker 2 was demoted. Only the journals have the 30 records of the topic "journaled".
+     */
+    private static final String LEVEL_11 = "/released/level-11/";
 
     /** The metadata has the URL of the store. This one is relative to the working directory, so it is valid on every machine. */
     private static final String LEVEL_8_STORE = "file:///proc/self/cwd/data/store";
@@ -169,7 +176,7 @@ class ReleasedDataIT {
 
     /** The brokers have new ports, so the stored addresses of the other brokers are outdated. */
     @ParameterizedTest
-    @ValueSource(strings = {FIRST_VERSION, LEVEL_9})
+    @ValueSource(strings = {FIRST_VERSION, LEVEL_9, LEVEL_11})
     void clusterOfThreeKeepsContents(String version) throws IOException {
         Path directories = unpacked(version, "three");
         try (var first = StartedBroker.launchOn(directories.resolve("a"), "released-a", Map.of())) {
@@ -178,10 +185,17 @@ class ReleasedDataIT {
                     var third = StartedBroker.launchOn(directories.resolve("c"), "released-c", join)) {
                 List.of(first, second, third).forEach(StartedBroker::awaitReady);
                 assertThat(ClusterContents.read(new JavaClients(first.bootstrap())))
-                        .filteredOn(line -> !line.contains("jobs"))
+                        .filteredOn(line -> !line.contains("jobs") && !line.contains("journaled"))
                         .isEqualTo(expected());
                 if (version.equals(LEVEL_9)) {
                     ReleasedQueue.assertState(first);
+                } else if (version.equals(LEVEL_11)) {
+                    assertThat(new JavaClients(first.bootstrap()).readAll("journaled", 3))
+                            .hasSize(30);
+                    Awaitility.await("the end of the demotion")
+                            .atMost(Duration.ofMinutes(2))
+                            .until(() -> (first.log() + second.log() + third.log())
+                                    .contains("Ending the demotion of broker 2"));
                 }
             }
         }

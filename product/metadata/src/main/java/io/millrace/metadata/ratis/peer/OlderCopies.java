@@ -97,7 +97,7 @@ public final class OlderCopies {
 
     private boolean isNewestOfOlderCopies(Quorum quorum) {
         List<Heard> others = quorum.voters.stream()
-                .filter(voter -> !voter.equals(self) && heard.containsKey(voter))
+                .filter(heard::containsKey)
                 .map(heard::get)
                 .toList();
         int voters = quorum.voters.size();

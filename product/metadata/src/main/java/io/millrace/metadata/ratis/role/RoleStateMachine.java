@@ -29,6 +29,7 @@ import io.millrace.metadata.ratis.role.RoleStatus.Ratis;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -161,14 +162,16 @@ public final class RoleStateMachine {
             return List.of(ended.isVoter() || !ended.isMember() ? new StopBroker() : new StopRatis());
         }
         Observer observer = status.observer();
-        boolean isVoter = status.ratis() instanceof Ratis.Running running && running.isVoter();
-        if (!observer.isRunning() && (isAnnounced || (status.hasObservers() && !isVoter))) {
+        Optional<Ratis.Running> voter = status.ratis() instanceof Ratis.Running running && running.isVoter()
+                ? Optional.of(running)
+                : Optional.empty();
+        if (!observer.isRunning() && (isAnnounced || (status.hasObservers() && voter.isEmpty()))) {
             return List.of(new StartObserver());
         }
         if (isOutsideGroup(observer)) {
             return List.of(new StopRatis(), new MarkAsLeft());
         }
-        return isVoter && status.ratis() instanceof Ratis.Running voter ? dueChangeOfVoter(voter, status) : List.of();
+        return voter.map(running -> dueChangeOfVoter(running, status)).orElse(List.of());
     }
 
     /** The leader must have said so after the start of Ratis: it may have started to add this broker since. */

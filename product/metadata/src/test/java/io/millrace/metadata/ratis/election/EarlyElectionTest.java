@@ -17,6 +17,7 @@ class EarlyElectionTest {
         "abcde, ab, cde, false, c",
         "abc, '', bc, false, ''",
         "abc, c, ab, false, ''",
+        "bc, '', bc, false, ''",
         "abc, a, b, false, ''",
         "ab, a, b, false, ''",
         "abc, a, bc, true, ''"
@@ -31,7 +32,12 @@ class EarlyElectionTest {
 
         List<String> standing = peers.stream()
                 .filter(peer -> !stopped.contains(peer))
-                .filter(peer -> new EarlyElection(peer, stopped::contains, reachable::contains).isDue(view))
+                .filter(peer -> new EarlyElection(
+                                peer,
+                                // A broker has no connection to itself.
+                                other -> other.equals(peer) || stopped.contains(other),
+                                other -> !other.equals(peer) && reachable.contains(other))
+                        .isDue(view))
                 .toList();
 
         assertThat(String.join("", standing)).isEqualTo(candidate);

@@ -58,6 +58,20 @@ class OlderCopiesTest {
     }
 
     @Test
+    void acceptsOlderCopiesThatAreHalfOfTheVoters() {
+        voters = Set.of("a", "b");
+
+        assertThat(judge("b", TERM, 50)).isEqualTo(PositionVerdict.EXCUSE);
+    }
+
+    @Test
+    void excusesNobodyIfItIsNoVoter() {
+        voters = Set.of("b", "c");
+
+        assertThat(judge("b", TERM, 50)).isEqualTo(PositionVerdict.REJECT);
+    }
+
+    @Test
     void forgetsHandshakesFromBeforeItsLastEntry() {
         assertThat(judge("b", TERM, 50)).isEqualTo(PositionVerdict.WAIT);
         ownIndex++;

@@ -196,7 +196,7 @@ final class QuorumTranscript {
         }
 
         private void fetch(TranscriptLine line) {
-            disk = disk.withObserverIndex(index);
+            disk = disk.withObserverIndex(line.number("index", index));
             observesLeader = true;
             outsideGroupAtNanos = line.flag("outside", !voters.contains(name))
                     ? OptionalLong.of(nowNanos - line.number("lines-ago", 0))

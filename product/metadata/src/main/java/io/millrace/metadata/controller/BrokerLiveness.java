@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.Uuid;
@@ -157,7 +158,7 @@ public final class BrokerLiveness {
             }
             case CONTROLLED_SHUTDOWN -> {
                 long version = shutdownVersions.computeIfAbsent(broker.id(), id -> image.version());
-                boolean shouldShutDown = othersHaveApplied(version, broker.id(), image, now);
+                boolean shouldShutDown = othersHaveApplied(version, image, now);
                 yield new Transition(
                         shouldShutDown ? BrokerState.FENCED : BrokerState.CONTROLLED_SHUTDOWN, shouldShutDown);
             }
@@ -168,10 +169,10 @@ public final class BrokerLiveness {
         return image.brokers().values().stream().anyMatch(broker -> broker.active() && broker.id() != exceptId);
     }
 
-    /** Ignores brokers whose session has expired. */
-    private boolean othersHaveApplied(long version, int exceptId, ClusterImage image, long now) {
+    /** Ignores brokers whose session has expired. A broker in controlled shutdown is not active, so it does not wait for itself. */
+    private boolean othersHaveApplied(long version, ClusterImage image, long now) {
         return image.brokers().values().stream()
-                .filter(broker -> broker.active() && broker.id() != exceptId)
+                .filter(BrokerRegistration::active)
                 .allMatch(broker -> {
                     @Nullable Session session = sessions.get(broker.id());
                     return session == null || isExpired(broker.id(), session, now) || session.version() >= version;
@@ -254,8 +255,7 @@ public final class BrokerLiveness {
     }
 
     private long lastHeartbeat(BrokerRegistration broker) {
-        @Nullable Session session = sessions.get(broker.id());
-        return session == null ? Long.MIN_VALUE : session.lastHeartbeat();
+        return Objects.requireNonNull(sessions.get(broker.id())).lastHeartbeat();
     }
 
     private boolean isExpired(int brokerId, Session session, long now) {

@@ -14,6 +14,7 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.command.CommandProcessor;
@@ -26,6 +27,8 @@ import java.util.Set;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BrokerLivenessTest {
     private static final long SESSION = 9_000;
@@ -55,6 +58,19 @@ class BrokerLivenessTest {
                 new Heartbeat(id, broker(id).epoch(), version, false, wantShutdown, List.of(), 0), image, now);
         response.commands().forEach(this::apply);
         return response;
+    }
+
+    /** Registers an unfenced broker, with a new epoch. */
+    private void register(int id) {
+        apply(new RegisterBroker(RandomCommands.broker(id, null, false)));
+    }
+
+    private void changeState(int id, BrokerState state) {
+        apply(new ChangeBrokerState(id, broker(id).epoch(), state));
+    }
+
+    private boolean mayShutDown(int id, long now) {
+        return heartbeat(id, image.version(), now, true).shouldShutDown();
     }
 
     private void check(long now) {
@@ -263,6 +279,11 @@ class BrokerLivenessTest {
                 .containsExactly(new MarkDirectoriesOffline(0, broker(0).epoch(), List.of(two)));
         commands.forEach(this::apply);
         assertThat(liveness.heartbeat(failed, image, 2).commands()).isEmpty();
+
+        Heartbeat allFailed = new Heartbeat(0, broker(0).epoch(), image.version(), false, false, List.of(one, two), 0);
+        assertThat(liveness.heartbeat(allFailed, image, 3).commands())
+                .as("the broker stops by itself after its last directory has failed")
+                .isEmpty();
     }
 
     @Test
@@ -292,5 +313,138 @@ class BrokerLivenessTest {
         assertThat(broker(0).state()).isEqualTo(BrokerState.UNFENCED);
         check(17_000);
         assertThat(broker(0).state()).isEqualTo(BrokerState.FENCED);
+    }
+
+    @Test
+    void keepsAnUnreachableBrokerThatIsOneOfTwo() {
+        liveness.setUnreachable(Set.of(1), image);
+
+        assertThat(heartbeat(1, image.version(), 1, false).fenced()).isFalse();
+    }
+
+    @Test
+    void keepsABrokerFencedThatIsShuttingDown() {
+        assertThat(heartbeat(1, image.version(), 1, true))
+                .isEqualTo(new HeartbeatResponse(Errors.NONE, true, true, true, List.of()));
+    }
+
+    /** Leaves broker 0 in controlled shutdown, waiting for broker 1 to apply the current image. */
+    private void beginShutdown(long now) {
+        heartbeat(1, image.version(), now, false);
+        assertThat(mayShutDown(0, now)).isFalse();
+        assertThat(mayShutDown(0, now)).isFalse();
+        assertThat(broker(0).state()).isEqualTo(BrokerState.CONTROLLED_SHUTDOWN);
+    }
+
+    @Test
+    void doesNotDelayAShutdownForLaterMetadataChanges() {
+        beginShutdown(1);
+        heartbeat(1, image.version(), 2, false);
+        apply(new CreateTopic("t", new Uuid(2, 2), List.of(List.of(1)), Map.of()));
+
+        assertThat(mayShutDown(0, 3)).isTrue();
+    }
+
+    @Test
+    void waitsForTheOtherBrokersAgainInASecondShutdown() {
+        beginShutdown(1);
+        heartbeat(1, image.version(), 2, false);
+        assertThat(mayShutDown(0, 3)).isTrue();
+
+        register(0);
+        beginShutdown(4);
+    }
+
+    /** The broker may have restarted and begun another shutdown under the controller in between. */
+    @Test
+    void waitsForTheCurrentImageInAShutdownAfterAControllerChange() {
+        beginShutdown(1);
+        long firstShutdown = image.version();
+        register(0);
+        changeState(0, BrokerState.CONTROLLED_SHUTDOWN);
+        liveness.reset(image, 2);
+
+        heartbeat(1, firstShutdown, 3, false);
+        assertThat(mayShutDown(0, 4)).isFalse();
+    }
+
+    @Test
+    void doesNotDelayAShutdownForFencedBrokersOrThoseWithoutASession() {
+        register(2);
+        heartbeat(1, 0, 1, false);
+
+        assertThat(mayShutDown(0, 2)).isFalse();
+        assertThat(mayShutDown(0, 3)).isTrue();
+    }
+
+    @Test
+    void forgetsTheSessionOfARemovedBrokerAfterAControllerChange() {
+        apply(new UnregisterBroker(1));
+        liveness.reset(image, SESSION);
+        register(1);
+
+        assertThat(liveness.overdue(image, 2_000, SESSION)).isEmpty();
+    }
+
+    @Test
+    void doesNotTakeAPauseOfHalfASessionForASuspension() {
+        check(SESSION / 2);
+        check(SESSION);
+
+        assertThat(broker(0).fenced()).isTrue();
+    }
+
+    @Test
+    void startsASessionAtTheFirstCheckAfterARegistration() {
+        checkUntil(0, 4_000);
+        register(0);
+        register(2);
+
+        checkUntil(5_000, 4_000 + SESSION);
+        assertThat(List.of(broker(0), broker(2))).noneMatch(BrokerRegistration::fenced);
+        check(5_000 + SESSION);
+        assertThat(List.of(broker(0), broker(2))).allMatch(BrokerRegistration::fenced);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void checksAtOnceAfterARegistration(int id) {
+        register(id);
+
+        assertThat(liveness.nanosUntilOverdue(image, 0)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 2})
+    void acceptsAnotherProcessWhileARegistrationHasNoSession(int id) {
+        register(id);
+
+        assertThat(liveness.mayRegister(id, new Uuid(7, 7), image, 1)).isEqualTo(Errors.NONE);
+    }
+
+    @Test
+    void fencesTheBrokerWithTheOldestHeartbeatFirstAndNoBrokerTwice() {
+        register(2);
+        register(3);
+        heartbeat(2, image.version(), 100, false);
+        heartbeat(0, image.version(), 200, false);
+        heartbeat(3, image.version(), 300, false);
+        checkUntil(1_000, SESSION);
+
+        assertThat(liveness.fenceExpired(image, SESSION + 300))
+                .extracting(ChangeBrokerState::brokerId)
+                .containsExactly(2, 0, 3);
+    }
+
+    @Test
+    void fencesEarlyOnlyIfConnectionsWereFirstRefusedAfterTheLastHeartbeat() {
+        heartbeat(0, image.version(), 1_000, false);
+        liveness.setRefusedSince(Map.of(0, 1_000L));
+        check(1_001 + SESSION / 40);
+        assertThat(broker(0).fenced()).isFalse();
+
+        liveness.setRefusedSince(Map.of(0, 1_001L));
+        check(1_001 + SESSION / 40);
+        assertThat(broker(0).fenced()).isTrue();
     }
 }

@@ -2,7 +2,9 @@ package io.millrace.metadata.slow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.SinglePartitionCluster;
 import io.millrace.metadata.SlowBrokers;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each broker leads partitions that all others follow, unless a test says otherwise. A flush takes 2 ms, and replication 5 ms. */
@@ -234,5 +237,120 @@ class DemotionPolicyTest {
         minWaitMs = DemotionPolicy.OFF;
         assertThat(after(1)).isEmpty();
         assertThat(after(10)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'a,a,b,b', 2", "'a,a,a,b,b', 1", "'a,a,a,a', 1"})
+    void demotesASecondBrokerOnlyInARackWithAtMostHalfOfTheBrokers(String racks, int demotions) {
+        cluster = SinglePartitionCluster.withBrokers(0);
+        for (String rack : racks.split(",", -1)) {
+            cluster.apply(new RegisterBroker(
+                    RandomCommands.broker(cluster.image().brokers().size(), rack, false)));
+        }
+        diskMs.put(0, 100L);
+        assertThat(after(3)).containsExactly(0);
+
+        diskMs.put(1, 100L);
+        assertThat(after(10)).hasSize(demotions);
+    }
+
+    @Test
+    void demotesNoSecondBrokerWithoutRacks() {
+        cluster = SinglePartitionCluster.withBrokers(5);
+        demoteBrokerZero();
+
+        diskMs.put(1, 100L);
+        assertThat(after(10)).containsExactly(0);
+    }
+
+    private void demoteBrokerZero() {
+        diskMs.put(0, 100L);
+        assertThat(after(3)).containsExactly(0);
+    }
+
+    @Test
+    void startsTheConfirmationAgainForAnotherBroker() {
+        diskMs.put(0, 100L);
+        assertThat(after(2)).isEmpty();
+
+        diskMs.clear();
+        diskMs.put(1, 100L);
+        assertThat(after(2)).isEmpty();
+        assertThat(after(1)).containsExactly(1);
+    }
+
+    @Test
+    void endsADemotionOnlyBelowThreeQuartersOfTheConfiguredWait() {
+        demoteBrokerZero();
+        withoutPartitions.addAll(Set.of(1, 2));
+
+        diskMs.put(0, 30L);
+        assertThat(after(20)).containsExactly(0);
+        diskMs.put(0, 29L);
+        assertThat(after(11)).isEmpty();
+    }
+
+    @Test
+    void removesTheMarkOfAnUnregisteredBrokerAtOnce() {
+        cluster.apply(new RegisterBroker(RandomCommands.broker(1, "a", false)));
+        demoteBrokerZero();
+        diskMs.clear();
+        assertThat(after(1)).containsExactly(0);
+
+        cluster.changeState(0, BrokerState.FENCED);
+        cluster.apply(new UnregisterBroker(0));
+        assertThat(after(1)).isEmpty();
+    }
+
+    @Test
+    void isIdleOnlyWithoutMarksAndReportsOfTheLastFourSeconds() {
+        assertThat(policy.isIdle(cluster.image())).isTrue();
+
+        policy.add(report(0), 0);
+        long expiry = TimeUnit.SECONDS.toNanos(4);
+        assertThat(policy.decide(cluster.image(), minWaitMs, expiry)).isEmpty();
+        assertThat(policy.isIdle(cluster.image())).isFalse();
+        assertThat(policy.decide(cluster.image(), minWaitMs, expiry + 1)).isEmpty();
+        assertThat(policy.isIdle(cluster.image())).isTrue();
+
+        markByAnotherController();
+        assertThat(policy.isIdle(cluster.image())).isFalse();
+    }
+
+    private void markByAnotherController() {
+        var evidence = new Evidence(Symptom.DISK, 100, FLUSH_MS);
+        cluster.apply(SlowBrokers.mark(new Mark(0, evidence, DemotionPolicy.FIRST_RETURN.toMillis())));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3600, 40000", "3601, 10000"})
+    void remembersTheDemotionsOfAnotherControllerForAnHour(long secondsToRelapse, long returnAfterMs) {
+        markByAnotherController();
+        policy.observe(cluster.image(), nowNanos);
+        cluster.apply(SlowBrokers.unmark(0));
+
+        nowNanos += TimeUnit.SECONDS.toNanos(secondsToRelapse - 3);
+        demoteBrokerZero();
+        assertThat(SlowBrokers.marks(cluster.image()).getFirst().returnAfterMs())
+                .isEqualTo(returnAfterMs);
+    }
+
+    @Test
+    void dropsItsReportsWhenAnotherBrokerIsTheController() {
+        policy.add(report(0), nowNanos);
+        policy.observe(cluster.image(), nowNanos);
+
+        assertThat(policy.isIdle(cluster.image())).isTrue();
+    }
+
+    @Test
+    void measuresTheTimeToReturnAgainAfterAControllerChange() {
+        demoteBrokerZero();
+        diskMs.clear();
+        assertThat(after(10)).containsExactly(0);
+
+        policy.observe(cluster.image(), nowNanos);
+        assertThat(after(10)).containsExactly(0);
+        assertThat(after(1)).isEmpty();
     }
 }

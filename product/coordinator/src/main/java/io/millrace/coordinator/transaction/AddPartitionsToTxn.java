@@ -21,8 +21,11 @@ final class AddPartitionsToTxn {
 
     static CoordinatorResult<TransactionShardCommand, TransactionShardChange> add(
             @Nullable Transaction current, Add add, Timestamps now) {
+        if (current == null) {
+            return CoordinatorResult.reply(new Reply<>(add.replyHandle(), Errors.INVALID_PRODUCER_ID_MAPPING));
+        }
         Errors error = checkUsable(current, add.producer());
-        if (current == null || error != Errors.NONE) {
+        if (error != Errors.NONE) {
             return CoordinatorResult.reply(new Reply<>(add.replyHandle(), error));
         }
         Reply<Errors> success = new Reply<>(add.replyHandle(), Errors.NONE);
@@ -50,17 +53,17 @@ final class AddPartitionsToTxn {
     }
 
     static Verified verify(@Nullable Transaction current, Verify verify) {
+        if (current == null) {
+            return new Verified(Errors.INVALID_PRODUCER_ID_MAPPING, TopicPartitions.NONE);
+        }
         Errors error = checkUsable(current, verify.producer());
-        return current == null || error != Errors.NONE
+        return error != Errors.NONE
                 ? new Verified(error, TopicPartitions.NONE)
                 : new Verified(Errors.NONE, TopicPartitions.minus(verify.partitions(), current.partitions()));
     }
 
     /** While a transaction is ending, the next producer is not known for certain, so the request cannot be checked yet. */
-    private static Errors checkUsable(@Nullable Transaction current, Producer producer) {
-        if (current == null) {
-            return Errors.INVALID_PRODUCER_ID_MAPPING;
-        }
+    private static Errors checkUsable(Transaction current, Producer producer) {
         return current.isEnding() ? Errors.CONCURRENT_TRANSACTIONS : checkProducer(current, producer);
     }
 

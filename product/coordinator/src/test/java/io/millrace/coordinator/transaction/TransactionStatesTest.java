@@ -1,7 +1,9 @@
 package io.millrace.coordinator.transaction;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
+import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.transaction.TransactionCoordinator.Verified;
 import io.millrace.coordinator.transaction.record.TransactionStatus;
 import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
@@ -9,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.StringJoiner;
 import org.apache.kafka.common.protocol.Errors;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -170,6 +173,16 @@ class TransactionStatesTest {
         line.add("%-17s".formatted(name));
         cells.subList(0, cells.size() - 1).forEach(cell -> line.add("%-27s".formatted(cell)));
         return line.add(cells.getLast()).toString();
+    }
+
+    @Test
+    void rejectsAnInvalidTransition() {
+        Timestamps now = new Timestamps(0, 0);
+        Transaction empty = Transaction.created("t", 100, 1_000, now);
+
+        assertThatIllegalStateException()
+                .isThrownBy(() -> empty.completed(now))
+                .withMessage("Transactional id t cannot change from EMPTY to COMPLETE_ABORT");
     }
 
     private static String cell(SingleTransactionShard shard, Row row) {

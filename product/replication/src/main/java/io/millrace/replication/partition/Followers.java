@@ -288,7 +288,7 @@ final class Followers {
         proposalEpoch = image.partitionEpoch();
         for (InSyncReplica replica : inSync) {
             Progress follower = follower(replica.brokerId());
-            if (follower != null && !follower.inSync()) {
+            if (follower != null) {
                 follower.joining(true);
             }
         }

@@ -55,19 +55,20 @@ final class HighWatermark {
 
     /** Returns whether the high watermark has advanced. */
     boolean advanceAsLeader(long offset) {
-        return offset > committed.offset() && advance(offset == durable.offset() ? durable : find(offset));
+        return advance(offset, durable);
     }
 
     /** Takes over the leader's high watermark, up to the end of this log. Returns whether it has advanced. */
     boolean advanceAsFollower(long offset, LogPosition end) {
-        return offset > committed.offset() && advance(offset >= end.offset() ? end : find(offset));
+        return advance(Math.min(offset, end.offset()), end);
     }
 
-    private boolean advance(LogPosition position) {
-        if (position.offset() <= committed.offset()) {
+    /** @param known a position that saves the search if it has this offset */
+    private boolean advance(long offset, LogPosition known) {
+        if (offset <= committed.offset()) {
             return false;
         }
-        committed = position;
+        committed = offset == known.offset() ? known : find(offset);
         return true;
     }
 

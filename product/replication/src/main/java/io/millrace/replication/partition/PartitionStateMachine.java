@@ -607,8 +607,7 @@ final class PartitionStateMachine {
     /** If the follower has committed records after the end of this log, even a leader that serves compares again. */
     private void reported(FollowerReported report) {
         FollowerLog follower = report.follower();
-        LogView open = log;
-        if (open == null
+        if (log == null
                 || !(role instanceof Elected)
                 || leaderAndEpoch.leaderEpoch() != report.leaderEpoch()
                 || truncations > 0
@@ -616,9 +615,7 @@ final class PartitionStateMachine {
             effects.add(new Refuse(Errors.UNKNOWN_LEADER_EPOCH));
             return;
         }
-        if (follower.log().committed() > open.end().offset()
-                && follower.log().hasCommittedAfter(logSummary())
-                && !report.uncleanElections()) {
+        if (follower.log().hasCommittedAfter(logSummary()) && !report.uncleanElections()) {
             effects.add(new Refuse(Errors.UNKNOWN_LEADER_EPOCH));
             BrokerRegistration broker = report.brokers().get(follower.brokerId());
             if (broker != null && broker.active()) {

@@ -210,6 +210,37 @@ class FollowersTest {
         assertThat(state.epochStartOffset()).isEqualTo(27);
     }
 
+    @Test
+    void keepsHighWatermarkAndHasNoLowWatermarkBelowMinInSyncReplicas() {
+        state = leader(1);
+
+        assertThat(state.highWatermark(7, 10, 2)).isEqualTo(7);
+        assertThat(state.lowWatermark(3, 2)).isEqualTo(-1);
+    }
+
+    @Test
+    void proposesReplicasWithTheirBrokerEpochs() {
+        state = leader(1);
+        fetch(2, 10, 10);
+
+        assertThat(state.nextInSyncSet(10, 10, 1, check(BROKERS)))
+                .containsExactly(new InSyncReplica(1, 10), new InSyncReplica(2, 20));
+    }
+
+    @Test
+    void proposesItselfWithoutEpochAndNoFollowerIfBrokersAreNotRegistered() {
+        state = leader(1);
+        fetch(2, 10, 10);
+        fetch(3, 10, 10);
+
+        assertThat(state.nextInSyncSet(10, 10, 1, check(Map.of(2, broker(2, false)))))
+                .containsExactly(new InSyncReplica(1, -1), new InSyncReplica(2, 20));
+    }
+
+    private PartitionEvent.InSyncChecked check(Map<Integer, BrokerRegistration> brokers) {
+        return new PartitionEvent.InSyncChecked(nowNanos, nowNanos, _ -> LAG_MAX_NANOS, brokers, Set.of());
+    }
+
     private Followers leader(Integer... inSync) {
         Followers leader = new Followers(new LeaderAndEpoch(1, image(inSync)));
         leader.startsAt(0, 0);
@@ -251,11 +282,7 @@ class FollowersTest {
 
     private @Nullable List<Integer> propose(long end, Map<Integer, BrokerRegistration> brokers) {
         long required = Math.max(highWatermark, state.epochStartOffset());
-        List<InSyncReplica> next = state.nextInSyncSet(
-                end,
-                required,
-                1,
-                new PartitionEvent.InSyncChecked(nowNanos, nowNanos, _ -> LAG_MAX_NANOS, brokers, Set.of()));
+        List<InSyncReplica> next = state.nextInSyncSet(end, required, 1, check(brokers));
         if (next == null) {
             return null;
         }

@@ -30,8 +30,11 @@ import io.millrace.replication.partition.PartitionEffect.WarnOfLostRecords;
 import io.millrace.replication.partition.PartitionEffect.Write;
 import io.millrace.replication.partition.PartitionEvent.AppendRequested;
 import io.millrace.replication.partition.PartitionEvent.AppendWritten;
+import io.millrace.replication.partition.PartitionEvent.AppendsPaused;
+import io.millrace.replication.partition.PartitionEvent.AppendsResumed;
 import io.millrace.replication.partition.PartitionEvent.ComparisonChecked;
 import io.millrace.replication.partition.PartitionEvent.ComparisonForced;
+import io.millrace.replication.partition.PartitionEvent.CopyStarted;
 import io.millrace.replication.partition.PartitionEvent.FollowerFetched;
 import io.millrace.replication.partition.PartitionEvent.FollowerReported;
 import io.millrace.replication.partition.PartitionEvent.FoundOnDisk;
@@ -53,6 +56,7 @@ import io.millrace.replication.partition.PartitionEvent.StopRequested;
 import io.millrace.replication.partition.PartitionEvent.TimeoutsChecked;
 import io.millrace.replication.partition.PartitionEvent.TruncationEnded;
 import io.millrace.replication.partition.PartitionEvent.TruncationRequested;
+import io.millrace.replication.partition.PartitionEvent.UrgentAppendRequested;
 import io.millrace.replication.partition.PartitionEvent.VerdictApplied;
 import io.millrace.replication.partition.PartitionRole.DelayedDeletion;
 import io.millrace.storage.AppendOutcome;
@@ -66,6 +70,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -89,28 +94,44 @@ final class Transcript {
             IntStream.rangeClosed(1, 3).boxed().collect(Collectors.toMap(id -> id, id -> broker(id, false)));
     private final Set<Integer> demoted = new HashSet<>();
     private final List<Append> unwritten = new ArrayList<>();
+    private final List<Deletion> deletions = new ArrayList<>();
     private final List<String> output = new ArrayList<>();
 
     private @Nullable PartitionStateMachine machine;
     private PartitionImage image = new PartitionImage(List.of(1, 2, 3), List.of(1, 2, 3), BROKER, 0, 0);
     private int minInSync;
+    private boolean uncleanElections;
+    private boolean showsAll;
     private TranscriptLog log = new TranscriptLog();
     private long nowNanos;
     private long lastRoundNanos;
     private String describedRole = "";
     private @Nullable ApplyVerdict verdict;
-    private @Nullable InSyncChange proposal;
+
+    /** The rejection of the last proposal or handover. */
+    private @Nullable InSyncRejected rejection;
 
     private static final class Append extends PartitionAppend {
         private final String name;
         private final int records;
+        private final int baseOffset;
         private final long deadlineNanos;
 
-        Append(String name, int records, Origin origin, short acks, int leaderEpoch, long deadlineNanos) {
+        Append(TranscriptLine line, Origin origin, short acks, int leaderEpoch, long nowNanos) {
             super(ByteBuffer.allocate(0), origin, acks, leaderEpoch);
-            this.name = name;
-            this.records = records;
-            this.deadlineNanos = deadlineNanos;
+            this.name = line.argument();
+            this.records = line.number("records", 1);
+            this.baseOffset = line.number(origin == Origin.REPLICATION ? "offset" : "retry-of", -1);
+            this.deadlineNanos = nowNanos + TIMEOUT_NANOS;
+        }
+
+        boolean isRetry() {
+            return origin() == Origin.CLIENT && baseOffset >= 0;
+        }
+
+        @Override
+        protected boolean fits(long logEndOffset) {
+            return baseOffset <= logEndOffset;
         }
 
         @Override
@@ -132,10 +153,22 @@ final class Transcript {
         }
     }
 
-    private record Deletion(long offset) implements DelayedDeletion {
+    private static final class Deletion implements DelayedDeletion {
+        private final long offset;
+        private boolean abandoned;
+
+        Deletion(long offset) {
+            this.offset = offset;
+        }
+
+        @Override
+        public long offset() {
+            return offset;
+        }
+
         @Override
         public boolean isAbandoned() {
-            return false;
+            return abandoned;
         }
 
         @Override
@@ -162,6 +195,8 @@ final class Transcript {
             case "start" -> start(line, false);
             case "restart" -> start(line, true);
             case "image" -> step(new ImageChanged(nextImage(line), minInSync));
+            case "configure" -> configure(line);
+            case "unregister" -> brokers.remove(line.number());
             case "fence" -> brokers.put(line.number(), broker(line.number(), true));
             case "unfence" -> brokers.put(line.number(), broker(line.number(), false));
             case "demote" -> demoted.add(line.number());
@@ -171,34 +206,55 @@ final class Transcript {
                 String rack = line.text("name", "");
                 brokers.put(id, new BrokerRegistration(id, Uuid.ONE_UUID, BROKER_EPOCH, List.of(), rack, false));
             }
-            case "awaits" ->
-                output.add(Boolean.toString(
-                        machine().isAwaiting(line.number(), line.number("epoch", epoch), line.number("offset", 0))));
             case "stop" -> step(new StopRequested(Errors.valueOf(line.argument())));
             case "open" -> open(line);
             case "open-fails" -> step(new LogOpenFailed(Errors.KAFKA_STORAGE_ERROR));
-            case "produce" -> append(line, Origin.CLIENT, (short) line.number("acks", -1), -1);
-            case "replicate" -> append(line, Origin.REPLICATION, (short) 1, line.number("epoch", epoch));
+            case "produce" -> step(new AppendRequested(produced(line)));
+            case "urgent" -> step(new UrgentAppendRequested(produced(line)));
+            case "replicate" -> step(new AppendRequested(replicated(line)));
+            case "pause" -> step(new AppendsPaused());
+            case "resume" -> step(new AppendsResumed());
             case "write" -> write();
             case "flush" -> step(new LogDurable(log.end()));
             case "queue-written" -> step(new QueueWritten());
             case "fetch" -> fetch(line);
             case "leader" -> leaderResponds(line);
             case "wait" -> waitSeconds(line.number());
-            case "controller-rejects" -> {
-                InSyncChange change = Objects.requireNonNull(proposal);
-                step(new InSyncRejected(change.leaderEpoch(), change.partitionEpoch()));
-            }
+            case "idle" -> idleSeconds(line.number());
+            case "controller-rejects" -> controllerRejects(line);
             case "truncate" -> step(new TruncationRequested(line.number("epoch", epoch)));
-            case "truncated" -> truncated(line.number());
+            case "truncated" -> truncated(line);
+            case "reopened" -> endLogAt(line.number());
+            case "lose-end" -> log.lostEnd = line.number();
+            case "copy-started" -> step(new CopyStarted());
             case "delete-before" -> deleteBefore(line.number());
+            case "abandon-deletions" -> deletions.forEach(deletion -> deletion.abandoned = true);
             case "follow-start" -> advanceStart(line.number());
+            case "move-start" -> moveStart(line.number());
+            case "flush-start" -> step(new LogStartAdvanced());
             case "report" -> report(line);
             case "force" -> step(new ComparisonForced());
-            case "applied" -> applied();
-            case "consume" -> consume(line.number("epoch", -1));
-            default -> throw line.unknownCommand();
+            case "applied" -> applied(line.flag("succeeded", true));
+            case "show-all" -> showsAll = true;
+            default -> output.add(query(line).toString());
         }
+    }
+
+    private Object query(TranscriptLine line) {
+        return switch (line.command()) {
+            case "consume" -> consume(line.number("epoch", -1));
+            case "awaits" ->
+                machine()
+                        .isAwaiting(line.number(), line.number("epoch", image.leaderEpoch()), line.number("offset", 0));
+            case "has-fetched" -> machine().hasFetched(line.number());
+            case "followers-with" -> machine().followersWith(line.number());
+            case "needs-checks" -> machine().needsChecks();
+            case "durable-start" -> machine().durableLogStart();
+            case "continuous" -> machine().isLogContinuous();
+            case "promised-end" -> machine().logSummary().promisedEnd();
+            case "status" -> describeStatus(machine().status());
+            default -> throw line.unknownCommand();
+        };
     }
 
     private static BrokerRegistration broker(int id, boolean fenced) {
@@ -212,7 +268,7 @@ final class Transcript {
                 line.number("leader", image.leader()),
                 line.number("epoch", image.leaderEpoch()),
                 image.partitionEpoch() + 1,
-                new PartitionImage.Recovery(line.ids("eligible", List.of()), List.of(), false),
+                new PartitionImage.Recovery(line.ids("eligible", List.of()), List.of(), line.flag("recovering", false)),
                 PartitionImage.Reassignment.NONE,
                 List.of());
         return image;
@@ -222,11 +278,18 @@ final class Transcript {
         minInSync = line.number("min-isr", 2);
         machine = new PartitionStateMachine(ID, new LeaderAndEpoch(BROKER, nextImage(line)), minInSync);
         unwritten.clear();
+        uncleanElections = false;
         describedRole = "";
         if (foundOnDisk) {
             step(new FoundOnDisk());
         }
         describeRole();
+    }
+
+    private void configure(TranscriptLine line) {
+        minInSync = line.number("min-isr", minInSync);
+        uncleanElections = line.flag("unclean", uncleanElections);
+        step(new ImageChanged(image, minInSync));
     }
 
     private void open(TranscriptLine line) {
@@ -235,16 +298,24 @@ final class Transcript {
         step(new LogOpened(log));
     }
 
-    private void append(TranscriptLine line, Origin origin, short acks, int leaderEpoch) {
-        long deadline = nowNanos + TIMEOUT_NANOS;
-        step(new AppendRequested(
-                new Append(line.argument(), line.number("records", 1), origin, acks, leaderEpoch, deadline)));
+    private Append produced(TranscriptLine line) {
+        return new Append(line, Origin.CLIENT, (short) line.number("acks", -1), -1, nowNanos);
+    }
+
+    private Append replicated(TranscriptLine line) {
+        int epoch = line.number("epoch", image.leaderEpoch());
+        return new Append(line, Origin.REPLICATION, PartitionAppend.ACKS_LEADER, epoch, nowNanos);
     }
 
     private void write() {
         List<Append> appends = List.copyOf(unwritten);
         unwritten.clear();
         for (Append append : appends) {
+            if (append.isRetry()) {
+                long base = append.baseOffset;
+                append.onOutcome(new AppendOutcome.Duplicate(base, -1, base + append.records));
+                continue;
+            }
             long base = log.end().offset();
             log.append(append.records, append.leaderEpoch());
             step(new LogGrew(log.end()));
@@ -262,13 +333,25 @@ final class Transcript {
         boolean mayJoin =
                 Objects.requireNonNull(brokers.get(line.number())).active() && !demoted.contains(line.number());
         step(new FollowerFetched(new FollowerFetch(line.number(), BROKER_EPOCH, position, mayJoin), nowNanos));
+        if (line.flag("check", true)) {
+            checkInSync();
+        }
+    }
+
+    private void checkInSync() {
         step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers, demoted));
+    }
+
+    private void controllerRejects(TranscriptLine line) {
+        InSyncRejected last = Objects.requireNonNull(rejection);
+        step(new InSyncRejected(
+                line.number("epoch", last.leaderEpoch()), line.number("partition-epoch", last.partitionEpoch())));
     }
 
     private void leaderResponds(TranscriptLine line) {
         int epoch = line.number("epoch", image.leaderEpoch());
         int highWatermark = line.number("high-watermark", 0);
-        step(new LeaderCommitted(epoch, new PartitionRole.CommittedRange(0, highWatermark)));
+        step(new LeaderCommitted(epoch, new PartitionRole.CommittedRange(line.number("start", 0), highWatermark)));
         step(new LeaderHighWatermark(epoch, highWatermark));
     }
 
@@ -276,60 +359,91 @@ final class Transcript {
         lastRoundNanos = nowNanos;
         nowNanos += TimeUnit.SECONDS.toNanos(seconds);
         step(new TimeoutsChecked(nowNanos));
-        step(new InSyncChecked(nowNanos, lastRoundNanos, _ -> LAG_MAX_NANOS, brokers, demoted));
+        checkInSync();
         checkComparison();
     }
 
-    private void truncated(long offset) {
-        log.endAt(offset);
-        step(new LogTruncated(log.end()));
+    private void idleSeconds(int seconds) {
+        nowNanos += TimeUnit.SECONDS.toNanos(seconds);
+        lastRoundNanos = nowNanos;
+    }
+
+    private void truncated(TranscriptLine line) {
+        if (line.flag("empty", false)) {
+            log.restartAt(line.number());
+        }
+        endLogAt(line.number());
         step(new TruncationEnded());
     }
 
-    private void advanceStart(long offset) {
+    private void endLogAt(long offset) {
+        log.endAt(offset);
+        step(new LogTruncated(log.end()));
+    }
+
+    private void moveStart(long offset) {
         step(new LogStartAdvancing());
         log.startOffset = offset;
+    }
+
+    private void advanceStart(long offset) {
+        moveStart(offset);
         step(new LogStartAdvanced());
     }
 
     private void deleteBefore(long offset) {
         advanceStart(offset);
-        step(new RecordsDeleted(offset, new Deletion(offset)));
+        var deletion = new Deletion(offset);
+        deletions.add(deletion);
+        step(new RecordsDeleted(offset, deletion));
     }
 
     private void report(TranscriptLine line) {
         var follower = new FollowerLog(line.number(), BROKER_EPOCH, LogSummary.of(TranscriptLog.of(line), -1));
-        step(new FollowerReported(image.leaderEpoch(), follower, brokers, false));
+        step(new FollowerReported(line.number("epoch", image.leaderEpoch()), follower, brokers, uncleanElections));
         checkComparison();
     }
 
     private void checkComparison() {
-        step(new ComparisonChecked(nowNanos, TIMEOUT_NANOS, brokers, false));
+        step(new ComparisonChecked(nowNanos, TIMEOUT_NANOS, brokers, uncleanElections));
         if (!machine().awaitedBrokers().isEmpty()) {
             output.add("awaits the brokers " + machine().awaitedBrokers());
         }
     }
 
-    private void applied() {
+    private void applied(boolean succeeded) {
         ApplyVerdict last = Objects.requireNonNull(verdict);
         int epoch = last.image().leaderEpoch();
-        if (last.verdict() instanceof Verdict.SkipLostEnd) {
+        if (succeeded && last.verdict() instanceof Verdict.SkipLostEnd) {
             step(new TruncationRequested(epoch));
-            log.endAt(log.lostEnd);
+            log.endAt(Math.max(log.lostEnd, log.end().offset()));
             step(new LogGrew(log.end()));
             step(new LogDurable(log.end()));
             step(new TruncationEnded());
         }
-        log.lostEnd = -1;
-        step(new VerdictApplied(epoch, last.verdict(), true));
+        if (succeeded) {
+            log.lostEnd = -1;
+        }
+        step(new VerdictApplied(epoch, last.verdict(), succeeded));
     }
 
-    private void consume(int leaderEpoch) {
+    private String consume(int leaderEpoch) {
         Errors error = machine().status().checkReplica(leaderEpoch);
-        output.add(
-                error == Errors.NONE
-                        ? "reads up to " + machine().highWatermark().offset()
-                        : error.name());
+        return error == Errors.NONE ? "reads up to " + machine().highWatermark().offset() : error.name();
+    }
+
+    private static String describeStatus(PartitionStatus status) {
+        var text = new StringJoiner(", ");
+        text.add("epoch " + status.leaderAndEpoch().leaderEpoch()
+                + (status.logOpen() && status.epochStartOffset() >= 0
+                        ? " from offset " + status.epochStartOffset()
+                        : ""));
+        text.add(status.logOpen() ? "log open" : "log not open");
+        text.add(status.logConfirmed() ? "confirmed" : "not confirmed");
+        if (status.appendsPaused()) {
+            text.add("appends paused");
+        }
+        return text.toString();
     }
 
     private PartitionStateMachine machine() {
@@ -341,9 +455,8 @@ final class Transcript {
         describeRole();
         for (PartitionEffect effect : effects) {
             execute(effect);
-            String text = describe(effect);
-            if (!text.isEmpty()) {
-                output.add(text);
+            if (showsAll || !isRoutine(effect)) {
+                output.add(describe(effect));
             }
         }
     }
@@ -364,17 +477,40 @@ final class Transcript {
             }
             case Commit(LogPosition highWatermark) -> log.committed = highWatermark.offset();
             case ForgetLostEnd _ -> log.lostEnd = -1;
-            case ProposeInSync(InSyncChange change) -> proposal = change;
-            case ApplyVerdict next -> verdict = next;
+            case ProposeInSync(InSyncChange change) ->
+                rejection = new InSyncRejected(change.leaderEpoch(), change.partitionEpoch());
+            case ApplyVerdict next -> {
+                verdict = next;
+                rejection = new InSyncRejected(image.leaderEpoch(), image.partitionEpoch());
+            }
             default -> {}
         }
     }
 
-    /** Empty for the effects that come with every write, image or change of role, and would hide the others. */
-    private static String describe(PartitionEffect effect) {
+    /** Whether an effect comes with every write, image or change of role, and would hide the others. */
+    private static boolean isRoutine(PartitionEffect effect) {
+        return effect instanceof AnnounceLogEnd
+                || effect instanceof AnnounceChange
+                || effect instanceof Fence
+                || effect instanceof EndWaits;
+    }
+
+    private String describePosition(LogPosition position) {
+        if (!showsAll) {
+            return "";
+        }
+        return position.position() < 0 ? ", file position unknown" : ", file position " + position.position();
+    }
+
+    private String describe(PartitionEffect effect) {
         return switch (effect) {
-            case AnnounceLogEnd _, AnnounceChange _, Fence _, EndWaits _ -> "";
-            case Commit(LogPosition highWatermark) -> "high watermark " + highWatermark.offset();
+            case AnnounceLogEnd(LogPosition end) -> "announce the log end " + end.offset();
+            case AnnounceChange(boolean endsWaits) ->
+                "announce a change" + (endsWaits ? ", and complete the delayed fetches" : "");
+            case Fence(int leaderEpoch) -> "fence the epochs before " + leaderEpoch;
+            case EndWaits _ -> "end the waits";
+            case Commit(LogPosition highWatermark) ->
+                "high watermark " + highWatermark.offset() + describePosition(highWatermark);
             case WarnOfLostRecords(long end, long committed) -> "warn: truncated to " + end + ", below " + committed;
             case Refuse(Errors error) -> "refuse " + error;
             case Reject(PartitionAppend append, Errors error) -> "reject " + append + " " + error;

@@ -1,10 +1,10 @@
 package io.millrace.replication;
 
-import io.millrace.storage.PartitionLog.EpochEnd;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogView;
+import io.millrace.storage.PartitionLog.EpochEnd;
 import io.millrace.storage.Tiering;
 import io.millrace.system.transcript.TranscriptLine;
 import java.util.ArrayList;

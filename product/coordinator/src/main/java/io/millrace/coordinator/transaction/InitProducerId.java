@@ -53,10 +53,10 @@ record InitProducerId(EndTxn endTxn, LongPredicate hasLostEpochs) {
     }
 
     /** Answers a client that has lost the reply to its previous request. */
-    private static CoordinatorResult<TransactionShardCommand, TransactionShardChange> repeat(
+    private CoordinatorResult<TransactionShardCommand, TransactionShardChange> repeat(
             Transaction current, Init init, Timestamps now) {
         Producer given = current.producer();
-        return given.epoch() > Transaction.LAST_EPOCH
+        return given.epoch() > Transaction.LAST_EPOCH || hasLostEpochs.test(given.id())
                 ? replaceId(current, init.expected(), init.timeoutMs(), init.newProducerId(), init.replyHandle(), now)
                 : save(current.withProducer(given, init.expected(), init.timeoutMs(), now), init.replyHandle());
     }

@@ -82,6 +82,9 @@ sealed interface PartitionRole {
         /** Whether a verdict is being applied to the log. */
         boolean changesLog;
 
+        /** Whether a follower has shown more committed records since that verdict. */
+        boolean isVerdictOutdated;
+
         /** The brokers that the last verdict waits for. */
         List<Integer> awaited = List.of();
     }

@@ -615,16 +615,19 @@ final class PartitionStateMachine {
             effects.add(new Refuse(Errors.UNKNOWN_LEADER_EPOCH));
             return;
         }
+        boolean contradictsVerdict = false;
         if (follower.log().hasCommittedAfter(logSummary()) && !report.uncleanElections()) {
             effects.add(new Refuse(Errors.UNKNOWN_LEADER_EPOCH));
             BrokerRegistration broker = report.brokers().get(follower.brokerId());
             if (broker != null && broker.active()) {
                 confirmation.doubt();
                 takeRole(leaderAndEpoch);
+                contradictsVerdict = true;
             }
         }
         if (role instanceof Comparing comparing) {
             comparing.comparison().reports.put(follower.brokerId(), follower);
+            comparing.comparison().isVerdictOutdated |= contradictsVerdict;
         }
     }
 
@@ -652,6 +655,7 @@ final class PartitionStateMachine {
             followers.proposed(List.of());
         } else {
             comparison.changesLog = true;
+            comparison.isVerdictOutdated = false;
         }
         effects.add(new ApplyVerdict(verdict, image));
     }
@@ -669,7 +673,7 @@ final class PartitionStateMachine {
         followers.truncatedTo(openLog().end().offset());
         if (leaderAndEpoch.leaderEpoch() == applied.leaderEpoch()) {
             comparison.changesLog = false;
-            if (applied.succeeded()) {
+            if (applied.succeeded() && !comparison.isVerdictOutdated) {
                 confirmation.forgetPromise();
                 if (applied.verdict() instanceof Verdict.Lead) {
                     confirmation.confirm();

@@ -1,7 +1,5 @@
 package io.millrace.storage.retention;
 
-import io.millrace.storage.LogListener;
-import io.millrace.storage.LogPosition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.Level;
@@ -13,6 +11,8 @@ import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
+import io.millrace.storage.LogListener;
+import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;

@@ -1,6 +1,5 @@
 package io.millrace.storage.store;
 
-import io.millrace.storage.log.Volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -19,6 +18,7 @@ import io.millrace.storage.PreviousLogDirs;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.disk.DirectoryInUseException;
+import io.millrace.storage.log.Volume;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
 import io.millrace.storage.sim.SimFault;

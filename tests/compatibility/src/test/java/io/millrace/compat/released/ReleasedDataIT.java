@@ -66,7 +66,7 @@ class ReleasedDataIT {
     private static final String LEVEL_10 = "/released/level-10/";
 
     /**
-     * Feature level 11. The cluster of level 9, killed while broker 2 was demoted. Only the journals have the 30 records of the topic "journaled".
+     * Feature level 11. The cluster of level 9, killed while broker 2 was demoted. Some of the 90 records of the topic "journaled" are only in the journals.
      */
     private static final String LEVEL_11 = "/released/level-11/";
 
@@ -190,8 +190,8 @@ class ReleasedDataIT {
                 if (version.equals(LEVEL_9)) {
                     ReleasedQueue.assertState(first);
                 } else if (version.equals(LEVEL_11)) {
-                    assertThat(new JavaClients(first.bootstrap()).readAll("journaled", 3))
-                            .hasSize(30);
+                    assertThat(new JavaClients(first.bootstrap()).readAll("journaled", 30))
+                            .hasSize(90);
                     Awaitility.await("the end of the demotion")
                             .atMost(Duration.ofMinutes(2))
                             .until(() -> (first.log() + second.log() + third.log())

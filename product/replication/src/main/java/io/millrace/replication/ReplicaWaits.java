@@ -10,7 +10,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -21,16 +20,12 @@ import org.jspecify.annotations.Nullable;
  * one append after the other, so the cost does not depend on the number of partitions. Safe for any thread.
  */
 public final class ReplicaWaits {
-    /** A follower needs this long at most to learn of a new partition or leader, to open its log and to send its first fetch. */
-    private static final long FIRST_FETCH_NANOS = TimeUnit.SECONDS.toNanos(1);
-
     private final int brokerId;
     private final Supplier<ClusterImage> images;
     private final LongSupplier nanoTime;
     private final Map<Integer, Stopwatch> byBroker = new ConcurrentHashMap<>();
     private final LongAdder writtenBytes = new LongAdder();
 
-    /** @param startNanos in the future if the follower has not fetched the partition yet */
     private record TimedAppend(Partition partition, int leaderEpoch, long endOffset, long startNanos) {}
 
     private static final class Stopwatch {
@@ -86,17 +81,18 @@ public final class ReplicaWaits {
             int replica = replicas.get(i);
             if (replica == brokerId || state.leader() == brokerId) {
                 Stopwatch watch = byBroker.computeIfAbsent(replica, _ -> new Stopwatch());
-                if (watch.running == null && shouldKeepUp(replica, state)) {
-                    long delayNanos = replica == brokerId || partition.hasFetched(replica) ? 0 : FIRST_FETCH_NANOS;
-                    watch.start(new TimedAppend(
-                            partition, state.leaderEpoch(), endOffset, nanoTime.getAsLong() + delayNanos));
+                if (watch.running == null && shouldKeepUp(replica, partition)) {
+                    watch.start(new TimedAppend(partition, state.leaderEpoch(), endOffset, nanoTime.getAsLong()));
                 }
             }
         }
     }
 
-    /** A replica that is catching up is slow for that reason. A demoted broker is timed all the same, because it may return only if it keeps up. */
-    private boolean shouldKeepUp(int replica, PartitionImage state) {
+    /**
+     * A replica that is catching up is slow for that reason, and so is one that has yet to open its log, as after the creation of thousands of
+     * partitions. A demoted broker is timed all the same, because it may return only if it keeps up.
+     */
+    private boolean shouldKeepUp(int replica, Partition partition) {
         if (replica == brokerId) {
             return true;
         }
@@ -105,11 +101,11 @@ public final class ReplicaWaits {
         if (broker == null || !broker.active()) {
             return false;
         }
-        return (state.inSync().contains(replica)
-                        || (SlowBrokers.isMarked(image, replica)
-                                && !state.reassignment().adding().contains(replica)
-                                && broker.hasOnlineDir(state.directory(replica))))
-                && !FullDisks.isMarked(image, replica);
+        PartitionImage state = partition.leaderAndEpoch().image();
+        boolean isExpected = SlowBrokers.isMarked(image, replica)
+                ? !state.reassignment().adding().contains(replica) && broker.hasOnlineDir(state.directory(replica))
+                : state.inSync().contains(replica) && partition.hasFetched(replica);
+        return isExpected && !FullDisks.isMarked(image, replica);
     }
 
     /** Reports that the records before an offset are durable at a replica. */
@@ -141,6 +137,6 @@ public final class ReplicaWaits {
 
     private boolean isAwaited(TimedAppend append, int replica) {
         return append.partition.isAwaiting(replica, append.leaderEpoch, append.endOffset)
-                && shouldKeepUp(replica, append.partition.leaderAndEpoch().image());
+                && shouldKeepUp(replica, append.partition);
     }
 }

@@ -241,6 +241,12 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         return error;
     }
 
+    /** Whether a follower is outside the in-sync set, and would be added. A demoted one is added only where it is needed. */
+    public boolean mayJoin(Partition partition, int brokerId) {
+        return !partition.leaderAndEpoch().image().inSync().contains(brokerId)
+                && !(demoted.contains(brokerId) && partition.hasEnoughInSync());
+    }
+
     private void checkInSync(Partition partition, long nowNanos) {
         partition.checkInSync(
                 nowNanos,

@@ -413,6 +413,11 @@ public final class Partition {
         return shell.query(machine -> machine.isAwaiting(brokerId, leaderEpoch, endOffset));
     }
 
+    /** Whether acks=all is possible. */
+    public boolean hasEnoughInSync() {
+        return Followers.hasEnoughInSync(leaderAndEpoch().image(), settings().minInSyncReplicas());
+    }
+
     /** Whether this broker leads, and a follower has fetched in this leader epoch. */
     public boolean hasFetched(int brokerId) {
         return shell.query(machine -> machine.hasFetched(brokerId));

@@ -114,6 +114,30 @@ class IdlePartitionsTest {
     }
 
     @Test
+    void needsNoFetchOfAnIdlePartitionFromAFollowerUntilItsDemotionEnds() {
+        var evidence = new SlowBrokers.Evidence(SlowBrokers.Symptom.DISK, 100, 1);
+        apply(SlowBrokers.mark(new SlowBrokers.Mark(3, evidence, 0)));
+        time.run(100);
+        assertThat(replication.mayJoin(partition(BUSY), 3)).isFalse();
+        assertThat(replication.mayJoin(partition(BUSY), 2)).isFalse();
+
+        apply(SlowBrokers.unmark(3));
+        assertThat(replication.mayJoin(partition(BUSY), 3)).isTrue();
+    }
+
+    @Test
+    void timesNoFollowerBeforeItsFirstFetch() {
+        apply(new CreateTopic("new", new Uuid(3, 3), List.of(List.of(1, 2, 3)), Map.of()));
+        Partition partition = Objects.requireNonNull(replicas.partition("new", 0));
+        assertThat(partition.anyLog()).isCompleted();
+
+        partition.services().appended(partition, 0);
+        time.run(1_000);
+
+        assertThat(replication.waits().takeLongest()).doesNotContainKeys(2, 3);
+    }
+
+    @Test
     void dropsADemotedFollowerFromIdlePartitionsAndGoesOnTimingIt() {
         var evidence = new SlowBrokers.Evidence(SlowBrokers.Symptom.DISK, 100, 1);
         apply(SlowBrokers.mark(new SlowBrokers.Mark(3, evidence, 0)));

@@ -179,10 +179,9 @@ record PartitionReader(Replication replication, Supplier<ClusterImage> image, in
         return fetcher instanceof Follower follower && replication.isThrottled(partition, follower.brokerId());
     }
 
-    /** True for a follower outside the in-sync set. Each of its fetches counts, because it may let the follower join. */
-    static boolean isOutOfSync(Partition partition, Fetcher fetcher) {
-        return fetcher instanceof Follower follower
-                && !partition.leaderAndEpoch().image().inSync().contains(follower.brokerId());
+    /** True for a follower that may join the in-sync set. Each of its fetches counts for that. */
+    boolean mayJoin(Partition partition, Fetcher fetcher) {
+        return fetcher instanceof Follower follower && replication.mayJoin(partition, follower.brokerId());
     }
 
     private PartitionRead readForConsumer(

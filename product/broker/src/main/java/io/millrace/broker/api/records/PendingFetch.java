@@ -160,8 +160,10 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         if (partition == null) {
             Errors error =
                     reader.missingError(requested, context.apiVersion() >= FetchHandler.FIRST_VERSION_WITH_TOPIC_IDS);
-            // As in Kafka, an unknown topic does not end the wait for the other partitions.
-            hasError |= error == Errors.NOT_LEADER_OR_FOLLOWER;
+            // As in Kafka, an unknown topic does not end a consumer's wait for the other partitions. A follower may
+            // know a new
+            // topic before this leader does, and the first producer would wait with it.
+            hasError |= error == Errors.NOT_LEADER_OR_FOLLOWER || fetcher instanceof Fetcher.Follower;
             mustRespondNow |= hasError;
             return new FetchResult(requested, PartitionReader.error(requested, error), false);
         }
@@ -185,9 +187,8 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         if (!isThrottled && result.records() instanceof LogSlice slice) {
             bytesLeftOut += bytesLeftOut(requested.fetchOffset(), slice, limits);
         }
-        boolean isIdle = requested.fetchOffset() >= limit.offset()
-                && !isThrottled
-                && !PartitionReader.isOutOfSync(partition, fetcher);
+        boolean isIdle =
+                requested.fetchOffset() >= limit.offset() && !isThrottled && !reader.mayJoin(partition, fetcher);
         return new FetchResult(requested, result, isIdle);
     }
 

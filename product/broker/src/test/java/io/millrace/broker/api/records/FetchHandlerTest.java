@@ -339,6 +339,18 @@ class FetchHandlerTest {
                 .containsExactly(Errors.NONE, Errors.OFFSET_OUT_OF_RANGE);
     }
 
+    @Test
+    void unknownTopicEndsTheWaitOfAFollower() throws Exception {
+        broker.createBehindEarlierLeader("t");
+        FetchRequestData request = withEpoch(broker.partition("t", 0).leaderEpoch());
+        FetchRequests.only(request).setFetchOffset(1);
+        FetchRequests.add(request, "new", 0, 0).setReplicaId(1).setMaxWaitMs(600_000);
+
+        assertThat(send(VERSION_WITH_NAMES, request).responses())
+                .map(topic -> Errors.forCode(topic.partitions().getFirst().errorCode()))
+                .containsExactly(Errors.NONE, Errors.UNKNOWN_TOPIC_OR_PARTITION);
+    }
+
     /** Repeated, because the deletion may come before the read, during the wait, or between the two. */
     @RepeatedTest(20)
     void stopsWaitingWhenTopicIsDeleted() throws Exception {

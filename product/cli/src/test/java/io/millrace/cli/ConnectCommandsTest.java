@@ -289,6 +289,22 @@ class ConnectCommandsTest {
         assertThat(root.run(ExitCode.NOT_FOUND, "connector restart flaky")).contains("does not exist");
     }
 
+    @Test
+    void leavesASinkFailedThatFailsAgainAtTheSameRecord() throws Exception {
+        Path out = target("poison");
+        root.run("topic create poison --partitions 1");
+        assertThat(root.run(ExitCode.USAGE, "connector create " + sink("poison", "millrace.auto.restart", "no")))
+                .contains("millrace.auto.restart must be true or false");
+        root.run("connector create " + sink("poison"));
+        produce("poison", "good", "bad");
+
+        eventually(() -> assertThat(describe("poison").path("nextStep").asText())
+                .contains("do not restart it, because task 0 has failed again"));
+        assertThat(Files.readAllLines(out))
+                .hasSizeBetween(1, describe("poison").path("restarts").asInt() + 1);
+        root.run("connector delete poison");
+    }
+
     /** The second worker is not the leader, so its requests travel through the cluster. */
     @Test
     void keepsAHiddenPasswordThatIsWrittenBack() throws Exception {

@@ -17,7 +17,7 @@ import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
 
-/** A plug-in for tests, which appends values to a file. It fails while the file's directory is missing, and names its password then. */
+/** A plug-in for tests, which appends values to a file. It fails at the value {@code bad}, and with its password while the file's directory is missing. */
 public final class FileSink extends SinkConnector {
     private Map<String, String> settings = Map.of();
 
@@ -70,6 +70,9 @@ public final class FileSink extends SinkConnector {
         public void put(Collection<SinkRecord> records) {
             String pin = settings.getOrDefault("pin", "");
             for (SinkRecord record : records) {
+                if ("bad".equals(record.value())) {
+                    throw new ConnectException("The target refuses a value");
+                }
                 try {
                     Files.writeString(
                             Path.of(settings.getOrDefault("file", "")),

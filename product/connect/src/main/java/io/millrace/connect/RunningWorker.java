@@ -12,6 +12,7 @@ import io.millrace.connect.relay.RelayedRestClient;
 import io.millrace.connect.relay.WorkerCalls;
 import io.millrace.connect.relay.WorkerTopics;
 import io.millrace.connect.supervision.GroupObservations;
+import io.millrace.connect.supervision.RunMonitor;
 import io.millrace.connect.supervision.SourceMonitor;
 import io.millrace.connect.supervision.Supervisor;
 import io.millrace.http.ProxySettings;
@@ -114,8 +115,10 @@ public final class RunningWorker implements AutoCloseable {
         add(calls);
         var sources = new SourceMonitor(herder, workerId, secrets, calls);
         add(host.retriedPolls().apply(sources::pollFailed));
+        var runs = new RunMonitor(herder.connectMetrics().metrics(), workerId, calls);
+        var monitors = new Supervisor.TaskMonitors(sources, runs);
         var supervisor = new Supervisor(
-                herder, config, url, new GroupObservations(admin, config.groupId()), sources, secrets, topics);
+                herder, config, url, new GroupObservations(admin, config.groupId()), monitors, secrets, topics);
         var api = new LocalApi(herder, config, client, secretFilter);
         calls.serve(workerId, call -> {
             WorkerCall.Reply reply = api.answer(call);
@@ -132,6 +135,7 @@ public final class RunningWorker implements AutoCloseable {
         server.open(herder, List.of(new AccessFilter(guard, logins, settings.signsInternalRequests()), secretFilter));
         awaitGroup(herder);
         add(sources).start();
+        add(runs).start();
         add(supervisor).start();
         return workerId;
     }

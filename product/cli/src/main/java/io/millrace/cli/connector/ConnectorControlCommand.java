@@ -64,7 +64,7 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
     @Command(
             name = "restart",
             header = "Restart a connector and all its tasks now.",
-            description = "Failed tasks also restart by themselves, at least once a minute.",
+            description = "Failed tasks also restart by themselves, unless that would repeat records.",
             footer = """
             Example:
               millrace connector restart shop-db\

@@ -43,6 +43,7 @@ abstract class ConnectorSubcommand extends ResultCommand {
                 "type", connector.type(),
                 "state", row.verdict().state(),
                 "problem", nullIfEmpty(row.verdict().problem()),
+                "nextStep", nullIfEmpty(row.verdict().action()),
                 "tasks", connector.tasks().size(),
                 "runningTasks", row.runningTasks(),
                 "lag", lag(row),

@@ -120,6 +120,11 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
                     400,
                     ConnectorVerdict.STALL_KEY + " must be a number of milliseconds, but it is '" + stallTime + "'");
         }
+        String restart = config.get(ConnectorVerdict.RESTART_KEY);
+        if (restart != null && !restart.strip().matches("(?i)true|false")) {
+            throw new ConnectRestException(
+                    400, ConnectorVerdict.RESTART_KEY + " must be true or false, but it is '" + restart + "'");
+        }
     }
 
     @Override

@@ -22,7 +22,16 @@ final class ConnectorHistory {
     /** @param sinceMs when records were first seen to wait at this offset */
     private record Waiting(long offset, long sinceMs) {}
 
+    /**
+     * A failure after which a restart may repeat records.
+     *
+     * @param position empty while it is being read
+     */
+    record Repeatable(TaskFailure failure, Optional<Position> position) {}
+
     private final OptionalLong configuredMs;
+    private final boolean restartsAreOn;
+    private final RestartGuard guard = new RestartGuard();
     private final Map<TopicPartition, Waiting> waiting = new HashMap<>();
     private List<Part> parts = List.of();
     private long changedMs;
@@ -31,10 +40,12 @@ final class ConnectorHistory {
     private long backoffMs = BACKOFF_MS_MIN;
     private int restarts;
     private String lastError = "";
+    private String repetition = "";
 
     /** @param configuredMs empty if the connector had its configuration before this worker became the leader */
-    ConnectorHistory(OptionalLong configuredMs) {
+    ConnectorHistory(OptionalLong configuredMs, boolean restartsAreOn) {
         this.configuredMs = configuredMs;
+        this.restartsAreOn = restartsAreOn;
     }
 
     /**
@@ -42,7 +53,7 @@ final class ConnectorHistory {
      *
      * @param backlog the committed offsets of the partitions in which records wait
      */
-    boolean observe(long nowMs, List<Part> now, Map<TopicPartition, Long> backlog) {
+    boolean observe(long nowMs, List<Part> now, Map<TopicPartition, Long> backlog, List<Repeatable> failures) {
         if (!now.equals(parts)) {
             parts = now;
             changedMs = nowMs;
@@ -57,6 +68,7 @@ final class ConnectorHistory {
         if (failed.isEmpty()
                 || (configuredMs.isPresent() && age(configuredMs, nowMs) < ConnectorVerdict.RECONFIGURATION_MS)) {
             restartMs = OptionalLong.empty();
+            repetition = "";
             return false;
         }
         if (age(failedMs, nowMs) > RECOVERED_MS) {
@@ -64,7 +76,22 @@ final class ConnectorHistory {
         }
         failedMs = OptionalLong.of(nowMs);
         lastError = failed.get().error();
-        return isRestartDue(nowMs);
+        repetition = findRepetition(nowMs, failures);
+        boolean isJudged = failures.stream().allMatch(each -> each.position().isPresent());
+        return restartRefusal().isEmpty() && isJudged && isRestartDue(nowMs);
+    }
+
+    /** The guard has to see each failure, also after the first refusal. */
+    private String findRepetition(long nowMs, List<Repeatable> failures) {
+        List<String> refusals = failures.stream()
+                .flatMap(each -> each.position().stream().map(at -> guard.refusal(nowMs, each.failure(), at)))
+                .filter(refusal -> !refusal.isEmpty())
+                .toList();
+        return refusals.isEmpty() ? "" : refusals.getFirst();
+    }
+
+    private String restartRefusal() {
+        return restartsAreOn ? repetition : "its configuration has " + ConnectorVerdict.RESTART_KEY + "=false";
     }
 
     private boolean isRestartDue(long nowMs) {
@@ -86,7 +113,13 @@ final class ConnectorHistory {
                 .max()
                 .orElse(0);
         return new ConnectorReport.History(
-                age(configuredMs, nowMs), nowMs - changedMs, stalledMs, age(failedMs, nowMs), restarts, lastError);
+                age(configuredMs, nowMs),
+                nowMs - changedMs,
+                stalledMs,
+                age(failedMs, nowMs),
+                restarts,
+                lastError,
+                restartRefusal());
     }
 
     private static long age(OptionalLong timeMs, long nowMs) {

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,6 +36,7 @@ import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.apache.kafka.connect.storage.StatusBackingStore;
+import org.apache.kafka.connect.util.ConnectorTaskId;
 import org.apache.kafka.connect.util.SinkUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,11 +51,16 @@ public final class Supervisor implements AutoCloseable {
 
     private record Followed(Map<String, String> config, SecretMask mask, ConnectorHistory history) {}
 
+    /** The observers of tasks, on all workers. */
+    public record TaskMonitors(SourceMonitor sources, RunMonitor runs) {}
+
     private final Herder herder;
     private final WorkerConfig config;
     private final URI url;
     private final GroupObservations groups;
     private final SourceMonitor sources;
+    private final RunMonitor runs;
+    private final FailurePositions positions;
     private final ConnectorSecrets secrets;
     private final WorkerTopics topics;
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(
@@ -73,14 +80,16 @@ public final class Supervisor implements AutoCloseable {
             WorkerConfig config,
             URI url,
             GroupObservations groups,
-            SourceMonitor sources,
+            TaskMonitors monitors,
             ConnectorSecrets secrets,
             WorkerTopics topics) {
         this.herder = herder;
         this.config = config;
         this.url = url;
         this.groups = groups;
-        this.sources = sources;
+        this.sources = monitors.sources();
+        this.runs = monitors.runs();
+        this.positions = new FailurePositions(herder);
         this.secrets = secrets;
         this.topics = topics;
     }
@@ -165,7 +174,9 @@ public final class Supervisor implements AutoCloseable {
             known = new Followed(
                     settings,
                     secrets.mask(settings),
-                    new ConnectorHistory(leads ? OptionalLong.of(nowMs) : OptionalLong.empty()));
+                    new ConnectorHistory(
+                            leads ? OptionalLong.of(nowMs) : OptionalLong.empty(),
+                            ConnectorVerdict.restartsAreOn(settings)));
             followed.put(name, known);
         }
         SecretMask mask = known.mask();
@@ -183,7 +194,8 @@ public final class Supervisor implements AutoCloseable {
                 .observe(
                         nowMs,
                         Stream.concat(Stream.of(instance), tasks.stream()).toList(),
-                        progress.backlog())) {
+                        progress.backlog(),
+                        repeatableFailures(name, tasks))) {
             restart(name);
         }
         Map<String, String> shown = new TreeMap<>(settings);
@@ -197,6 +209,24 @@ public final class Supervisor implements AutoCloseable {
                 group,
                 progress.lag(),
                 known.history().at(nowMs));
+    }
+
+    private List<ConnectorHistory.Repeatable> repeatableFailures(String connector, List<Part> tasks) {
+        return tasks.stream()
+                .filter(Part::hasFailed)
+                .flatMap(task -> failureOf(new ConnectorTaskId(connector, task.id()), task).stream())
+                .filter(TaskFailure::mayRepeat)
+                .map(failure -> new ConnectorHistory.Repeatable(failure, positions.find(connector, failure.run())))
+                .toList();
+    }
+
+    private Optional<TaskFailure> failureOf(ConnectorTaskId id, Part task) {
+        String trace = Optional.ofNullable(herder.statusBackingStore().get(id))
+                .map(AbstractStatus::trace)
+                .orElse("");
+        return runs.find(id, task.worker())
+                .filter(TaskRun::hasFailed)
+                .map(run -> TaskFailure.of(task.id(), run, task.error(), trace));
     }
 
     private Part part(int id, @Nullable AbstractStatus<?> status, SecretMask mask) {

@@ -2,6 +2,7 @@ package io.millrace.connect.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.connect.supervision.ConnectorHistory.Repeatable;
 import io.millrace.connect.supervision.SourceProgress.Counters;
 import io.millrace.protocol.connector.ConnectorReport;
 import io.millrace.protocol.connector.ConnectorReport.Part;
@@ -22,11 +23,12 @@ class ConnectorHistoryTest {
     private static final TopicPartition FIRST = new TopicPartition("t", 0);
     private static final TopicPartition SECOND = new TopicPartition("t", 1);
 
-    private ConnectorHistory history = new ConnectorHistory(OptionalLong.empty());
+    private ConnectorHistory history = new ConnectorHistory(OptionalLong.empty(), true);
+    private List<Repeatable> failures = List.of();
 
     private ConnectorVerdict verdict(long seconds, long reportAgeMs, Map<TopicPartition, Long> backlog, Part... parts) {
         List<Part> all = List.of(parts);
-        history.observe(seconds * 1000, all, backlog);
+        history.observe(seconds * 1000, all, backlog, failures);
         return ConnectorVerdict.of(
                 new ConnectorReport.Connector(
                         "c",
@@ -50,7 +52,7 @@ class ConnectorHistoryTest {
 
     private List<Long> restartSeconds(long from, long to) {
         return LongStream.range(from, to)
-                .filter(second -> history.observe(second * 1000, List.of(RUNNING, FAILED), Map.of()))
+                .filter(second -> history.observe(second * 1000, List.of(RUNNING, FAILED), Map.of(), failures))
                 .boxed()
                 .toList();
     }
@@ -62,6 +64,40 @@ class ConnectorHistoryTest {
         assertThat(restartSeconds(600, 604)).containsExactly(602L);
     }
 
+    private void failRun(long run, Optional<Position> position) {
+        failures = List.of(new Repeatable(new TaskFailure(0, new TaskRun(run, true, true, true), "", false), position));
+    }
+
+    @Test
+    void leavesATaskFailedThatFailsAgainAtTheSamePosition() {
+        failRun(1, Optional.of(Position.NONE));
+        assertThat(restartSeconds(0, 3)).containsExactly(2L);
+        failRun(2, Optional.of(Position.NONE));
+        assertThat(restartSeconds(3, 1_000)).isEmpty();
+        assertThat(verdict(1_000, 0, Map.of(), RUNNING, FAILED).action())
+                .contains("task 0 has failed again at the same position", "millrace connector restart c");
+
+        failures = List.of(); // a user has restarted it, and it has failed without a record
+        assertThat(restartSeconds(1_001, 1_006)).containsExactly(1_005L);
+    }
+
+    @Test
+    void waitsForThePositionBeforeARestart() {
+        failRun(1, Optional.empty());
+        assertThat(restartSeconds(0, 50)).isEmpty();
+        failRun(1, Optional.of(Position.NONE));
+        assertThat(restartSeconds(50, 53)).containsExactly(52L);
+    }
+
+    @Test
+    void neverRestartsAConnectorThatTurnsRestartsOff() {
+        history = new ConnectorHistory(
+                OptionalLong.empty(), ConnectorVerdict.restartsAreOn(Map.of("millrace.auto.restart", "False")));
+
+        assertThat(restartSeconds(0, 200)).isEmpty();
+        assertThat(verdict(200, 0, Map.of(), RUNNING, FAILED).action()).contains("millrace.auto.restart=false");
+    }
+
     @Test
     void staysFailedBetweenTheCrashesOfATask() {
         assertThat(state(0, RUNNING, FAILED)).isEqualTo("failed");
@@ -71,7 +107,7 @@ class ConnectorHistoryTest {
 
     @Test
     void ignoresTheFailureOfAnEarlierConfiguration() {
-        history = new ConnectorHistory(OptionalLong.of(0));
+        history = new ConnectorHistory(OptionalLong.of(0), true);
 
         assertThat(state(1, RUNNING, FAILED)).isEqualTo("starting");
         assertThat(state(3, RUNNING, RUNNING)).isEqualTo("running");
@@ -109,7 +145,7 @@ class ConnectorHistoryTest {
         assertThat(verdict(100, 0, Map.of(), RUNNING, RUNNING, retrying))
                 .extracting(ConnectorVerdict::state, ConnectorVerdict::problem)
                 .containsExactly("retrying", "Connection refused");
-        assertThat(history.observe(200_000, List.of(RUNNING, retrying), Map.of()))
+        assertThat(history.observe(200_000, List.of(RUNNING, retrying), Map.of(), failures))
                 .isFalse();
     }
 

@@ -40,7 +40,7 @@ class FlowMapTest {
     private Connector connector(String name, String type, String group, Map<String, String> config) {
         var part = new Part(0, "RUNNING", "worker", true, "");
         var connector =
-                new Connector(name, type, config, part, List.of(part), group, 0, new History(0, 0, 0, 0, 0, ""));
+                new Connector(name, type, config, part, List.of(part), group, 0, new History(0, 0, 0, 0, 0, "", ""));
         graph.addConnector(ConnectorList.Row.of("workers", connector, new ConnectorVerdict("running", "", "")));
         return connector;
     }

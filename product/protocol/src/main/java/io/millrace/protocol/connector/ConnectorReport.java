@@ -76,9 +76,16 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
      * @param stalledMs the longest time for which records have waited in a partition without a commit
      * @param failedMs time since a part was last seen as failed, or {@link #UNKNOWN}
      * @param restarts automatic restarts with this configuration
+     * @param restartRefusal the reason why the workers do not restart a failed part, as a clause; empty if they do
      */
     public record History(
-            long configuredMs, long unchangedMs, long stalledMs, long failedMs, int restarts, String lastError) {}
+            long configuredMs,
+            long unchangedMs,
+            long stalledMs,
+            long failedMs,
+            int restarts,
+            String lastError,
+            String restartRefusal) {}
 
     /** Returns JSON, compressed with gzip. */
     public byte[] encode() {

@@ -30,6 +30,9 @@ public record ConnectorVerdict(String state, String problem, String action) {
 
     public static final long STALL_MS_DEFAULT = 120_000;
 
+    /** The key in a connector's configuration that turns automatic restarts off, with the value {@code false}. */
+    public static final String RESTART_KEY = "millrace.auto.restart";
+
     /** Workers whose last report is older count as gone. */
     public static final long REPORT_AGE_MS_MAX = 30_000;
 
@@ -62,13 +65,13 @@ public record ConnectorVerdict(String state, String problem, String action) {
         }
         Optional<Part> failed = connector.parts().filter(Part::hasFailed).findFirst();
         if (failed.isPresent()) {
-            return failed(failed.get().error());
+            return failed(connector, failed.get().error());
         }
         if (connector.parts().allMatch(Part::rests)) {
             return resting(connector);
         }
         if (isWithin(history.failedMs(), SETTLE_MS)) {
-            return failed(history.lastError());
+            return failed(connector, history.lastError());
         }
         return connector.tasks().stream()
                 .flatMap(task -> ofSourceTask(task).stream())
@@ -129,6 +132,11 @@ public record ConnectorVerdict(String state, String problem, String action) {
         return value.matches("\\d{1,18}");
     }
 
+    /** Workers refuse a value that is neither true nor false. */
+    public static boolean restartsAreOn(Map<String, String> config) {
+        return !config.getOrDefault(RESTART_KEY, "").strip().equalsIgnoreCase("false");
+    }
+
     private static boolean isWithin(long ageMs, long limitMs) {
         return ageMs != ConnectorReport.UNKNOWN && ageMs < limitMs;
     }
@@ -137,11 +145,15 @@ public record ConnectorVerdict(String state, String problem, String action) {
         return fine(connector.instance().state().equals("STOPPED") ? STOPPED : PAUSED);
     }
 
-    private static ConnectorVerdict failed(String error) {
+    private static ConnectorVerdict failed(Connector connector, String error) {
+        String refusal = connector.history().restartRefusal();
         return new ConnectorVerdict(
                 FAILED,
                 error.isEmpty() ? "It has failed without a message." : error,
-                "Repair the cause. The workers restart it at least once a minute.");
+                refusal.isEmpty()
+                        ? "Repair the cause. The workers restart it at least once a minute."
+                        : "The workers do not restart it, because " + refusal
+                                + ". Repair the cause, and run 'millrace connector restart " + connector.name() + "'.");
     }
 
     private static ConnectorVerdict fine(String state) {

@@ -1,0 +1,82 @@
+package io.millrace.connect.supervision;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.connect.runtime.rest.entities.ConnectorOffset;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class RestartGuardTest {
+    private static final long HOUR_MS = 3_600_000;
+
+    private final RestartGuard guard = new RestartGuard();
+
+    private static TaskFailure failure(int task, long run, String error) {
+        return TaskFailure.of(task, new TaskRun(run, true, true, true), error, error);
+    }
+
+    private static Position at(Map<String, ?> offset) {
+        return Position.of(List.of(new ConnectorOffset(Map.of("server", "shop"), offset)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            false | false | java.sql.SQLException: wrong password                | false
+            true  | false | java.sql.SQLException: value too long                | true
+            true  | false | java.net.SocketTimeoutException: Read timed out      | true
+            true  | false | Caused by: java.net.ConnectException                 | false
+            true  | false | PSQLException: the database system is starting up    | false
+            true  | false | org.apache.kafka.common.errors.TimeoutException      | false
+            true  | false | org.apache.kafka.connect.errors.ConnectException: no | true
+            true  | true  | Caused by: java.net.ConnectException                 | true
+            """)
+    void expectsARepetitionOnlyOfRecordsThatMayHaveArrived(boolean had, boolean stored, String trace, boolean repeats) {
+        assertThat(TaskFailure.of(0, new TaskRun(1, true, had, stored), "", trace)
+                        .mayRepeat())
+                .isEqualTo(repeats);
+    }
+
+    @Test
+    void countsEachRunOfEachTaskOnce() {
+        assertThat(guard.refusal(0, failure(0, 1, "a"), Position.NONE)).isEmpty();
+        assertThat(guard.refusal(1, failure(0, 1, "a"), Position.NONE)).isEmpty();
+        assertThat(guard.refusal(2, failure(1, 2, "a"), Position.NONE)).isEmpty();
+        assertThat(guard.refusal(HOUR_MS, failure(0, 3, "b"), Position.NONE)).contains("task 0", "same position");
+    }
+
+    @Test
+    void takesAllAttemptsOfASnapshotAsOnePosition() {
+        assertThat(guard.refusal(0, failure(0, 1, "a"), at(Map.of("snapshot", "INITIAL", "lsn", 1))))
+                .isEmpty();
+        assertThat(guard.refusal(HOUR_MS, failure(0, 2, "a"), at(Map.of("snapshot", "INITIAL", "lsn", 2))))
+                .contains("same position");
+        assertThat(guard.refusal(
+                        2 * HOUR_MS,
+                        failure(0, 3, "a"),
+                        at(Map.of("snapshot", "INITIAL", "snapshot_completed", true, "lsn", 3))))
+                .isEmpty();
+    }
+
+    @Test
+    void refusesAfterProgressOnlyIfTheSameErrorReturnsSoon() {
+        assertThat(guard.refusal(0, failure(0, 1, "Row 7 is bad"), at(Map.of("lsn", 1))))
+                .isEmpty();
+        assertThat(guard.refusal(HOUR_MS, failure(0, 2, "Row 8 is bad"), at(Map.of("lsn", 2))))
+                .isEmpty();
+        assertThat(guard.refusal(HOUR_MS + 1, failure(0, 3, "Row 10 is bad"), at(Map.of("lsn", 3))))
+                .contains("same error");
+        assertThat(guard.refusal(HOUR_MS + 2, failure(0, 4, "Deadlock"), at(Map.of("lsn", 4))))
+                .isEmpty();
+    }
+
+    @Test
+    void restartsASourceThatAdvancesBetweenOutages() {
+        for (int run = 0; run < 3; run++) {
+            assertThat(guard.refusal(run, failure(0, run, "Connection refused"), at(Map.of("lsn", run))))
+                    .isEmpty();
+        }
+    }
+}

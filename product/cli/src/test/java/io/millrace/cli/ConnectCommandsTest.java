@@ -45,7 +45,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -303,6 +306,26 @@ class ConnectCommandsTest {
         assertThat(Files.readAllLines(out))
                 .hasSizeBetween(1, describe("poison").path("restarts").asInt() + 1);
         root.run("connector delete poison");
+    }
+
+    /** The stored status is from a worker of a group that the brokers have deleted since, so it has a higher generation. */
+    @Test
+    void restartsATaskThatFailsAtItsStartAfterTheGenerationsHaveBegunAgain() throws Exception {
+        Path needed = files.resolve("needed");
+        root.run("topic create late");
+        Map<String, Object> client = Map.of("bootstrap.servers", address("PLAINTEXT"));
+        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            String status = "{\"state\":\"UNASSIGNED\",\"worker_id\":\"gone:8083\",\"generation\":1000}";
+            producer.send(new ProducerRecord<>("__millrace_connect_status", "status-task-late-0", status))
+                    .get();
+        }
+
+        assertThat(root.run(ExitCode.FAILED, "connector create " + sink("late", "needs", needed.toString())))
+                .contains("(failed): Cannot start without");
+        Files.createFile(needed);
+        eventually(
+                () -> assertThat(describe("late").path("runningTasks").asInt()).isEqualTo(1));
+        root.run("connector delete late");
     }
 
     /** The second worker is not the leader, so its requests travel through the cluster. */

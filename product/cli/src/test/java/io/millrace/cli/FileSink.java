@@ -64,6 +64,9 @@ public final class FileSink extends SinkConnector {
         @Override
         public void start(Map<String, String> config) {
             settings = config;
+            if (config.containsKey("needs") && !Files.exists(Path.of(config.get("needs")))) {
+                throw new ConnectException("Cannot start without " + config.get("needs"));
+            }
         }
 
         @Override

@@ -5,6 +5,7 @@ import io.millrace.connect.guard.ClusterLogins;
 import io.millrace.connect.guard.ConnectorSecrets;
 import io.millrace.connect.guard.GuardedRestServer;
 import io.millrace.connect.guard.SecretFilter;
+import io.millrace.connect.herder.HerderAssembly;
 import io.millrace.connect.plugin.PluginDirectory;
 import io.millrace.connect.query.QueryHost;
 import io.millrace.connect.relay.LocalApi;
@@ -33,14 +34,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.connect.cli.ConnectDistributed;
-import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.runtime.Herder;
-import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
 import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.apache.kafka.connect.runtime.rest.RestClient;
-import org.apache.kafka.connect.runtime.rest.RestServer;
 
 /** A started worker. */
 public final class RunningWorker implements AutoCloseable {
@@ -57,17 +54,6 @@ public final class RunningWorker implements AutoCloseable {
     public record WorkerHost(
             Function<String, Map<String, String>> tokenLogin,
             Function<Consumer<Throwable>, AutoCloseable> retriedPolls) {}
-
-    /** Gives access to the factory of the herder, which takes the client for requests to other workers. */
-    private static final class Herders extends ConnectDistributed {
-        Herder create(DistributedConfig config, String id, Plugins plugins, RestServer server, RestClient client) {
-            var policy = plugins.newPlugin(
-                    config.getString(WorkerConfig.CONNECTOR_CLIENT_POLICY_CLASS_CONFIG),
-                    config,
-                    ConnectorClientConfigOverridePolicy.class);
-            return createHerder(config, id, plugins, policy, server, client);
-        }
-    }
 
     /**
      * Returns when the worker has joined its group.
@@ -108,7 +94,7 @@ public final class RunningWorker implements AutoCloseable {
         server.initializeServer();
         URI url = server.advertisedUrl();
         String workerId = WorkerCalls.workerId(url);
-        Herder herder = new Herders().create(config, workerId, plugins, server, client);
+        Herder herder = new HerderAssembly(config, plugins).create(workerId, url, client);
         var secrets = add(new ConnectorSecrets(herder, config));
         var secretFilter = new SecretFilter(herder, secrets);
 

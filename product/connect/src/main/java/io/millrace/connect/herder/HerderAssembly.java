@@ -1,0 +1,71 @@
+package io.millrace.connect.herder;
+
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.CommonClientConfigs;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
+import org.apache.kafka.connect.runtime.Herder;
+import org.apache.kafka.connect.runtime.Worker;
+import org.apache.kafka.connect.runtime.WorkerConfig;
+import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
+import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
+import org.apache.kafka.connect.runtime.isolation.Plugins;
+import org.apache.kafka.connect.runtime.rest.RestClient;
+import org.apache.kafka.connect.storage.Converter;
+import org.apache.kafka.connect.storage.KafkaConfigBackingStore;
+import org.apache.kafka.connect.storage.KafkaOffsetBackingStore;
+import org.apache.kafka.connect.util.ConnectUtils;
+import org.apache.kafka.connect.util.SharedTopicAdmin;
+
+/** Creates the herder of a distributed worker from the public constructors of Kafka Connect. */
+public record HerderAssembly(DistributedConfig config, Plugins plugins) {
+    /**
+     * @param url that the worker advertises
+     * @param client for requests to other workers
+     */
+    public Herder create(String workerId, URI url, RestClient client) {
+        String clusterId = config.kafkaClusterId();
+        String clientIdBase = ConnectUtils.clientIdBase(config);
+        SharedTopicAdmin admin = admin(clusterId, clientIdBase);
+        ConnectorClientConfigOverridePolicy policy = plugins.newPlugin(
+                config.getString(WorkerConfig.CONNECTOR_CLIENT_POLICY_CLASS_CONFIG),
+                config,
+                ConnectorClientConfigOverridePolicy.class);
+
+        var offsets = new KafkaOffsetBackingStore(admin, () -> clientIdBase, offsetKeyConverter());
+        offsets.configure(config);
+        var worker = new Worker(workerId, Time.SYSTEM, plugins, config, offsets, policy);
+        Converter values = worker.getInternalValueConverter();
+        var statuses = new StartFailureStore(values, admin, clientIdBase);
+        statuses.configure(config);
+        var configs = new KafkaConfigBackingStore(values, config, worker.configTransformer(), admin, clientIdBase);
+        return new DistributedHerder(
+                config,
+                Time.SYSTEM,
+                worker,
+                clusterId,
+                statuses,
+                configs,
+                url.toString(),
+                client,
+                policy,
+                List.of(),
+                admin);
+    }
+
+    /** The herder closes it. */
+    private SharedTopicAdmin admin(String clusterId, String clientIdBase) {
+        Map<String, Object> settings = new HashMap<>(config.originals());
+        settings.put(CommonClientConfigs.CLIENT_ID_CONFIG, clientIdBase + "shared-admin");
+        ConnectUtils.addMetricsContextProperties(settings, config, clusterId);
+        return new SharedTopicAdmin(settings);
+    }
+
+    private Converter offsetKeyConverter() {
+        return plugins.newInternalConverter(
+                true, "org.apache.kafka.connect.json.JsonConverter", Map.of("schemas.enable", "false"));
+    }
+}

@@ -19,6 +19,7 @@ import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.apply.plan.SettingDiff;
 import io.millrace.formats.schema.SchemaReference;
+import io.millrace.protocol.connector.SecretText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -31,7 +32,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.config.types.Password;
 
 /** A cluster in memory, which makes the changes of a plan as brokers do. */
 final class ModelCluster {
@@ -131,7 +131,7 @@ final class ModelCluster {
             }
             case ChangeRequest.PutConnector(String workers, var config) -> {
                 Map<String, String> shown = new TreeMap<>(config);
-                shown.computeIfPresent("password", (_, value) -> value.startsWith("${") ? value : Password.HIDDEN);
+                shown.replaceAll((key, value) -> SecretText.hide(key, value, false));
                 resources.connectors().put(name, new ConnectorSpec(Optional.of(workers), shown));
             }
             case ChangeRequest.DeleteConnector _ -> resources.connectors().remove(name);

@@ -355,6 +355,20 @@ class PlanTest {
     }
 
     @Test
+    void comparesLoginsThatAreMadeOfReferences() {
+        String file = "connectors: {c: {config: {connector.class: C, sasl.jaas.config: '%s', password: '${env:A}x'}}}";
+        String login = "M required username=\"ann\" password=\"${env:ONE}\";";
+        ModelCluster cluster = ModelCluster.of(file.formatted(login));
+
+        assertThat(cluster.plan(file.formatted(login), false).changes()).isEmpty();
+        assertThat(cluster.plan(file.formatted("[hidden]"), false))
+                .isEqualTo(cluster.plan(file.formatted(login), false));
+        assertThat(texts(cluster.plan(file.formatted(login.replace("ann", "bob")), false)
+                        .changes()))
+                .containsExactly("alter connector c: sasl.jaas.config");
+    }
+
+    @Test
     void refusesOnlyTheSectionsThatTheClusterLacks() {
         var cluster = new ModelCluster();
         cluster.unsupported.put(Section.USER_GROUPS, "No groups.");

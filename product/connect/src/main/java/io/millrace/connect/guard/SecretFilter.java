@@ -90,7 +90,7 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
             return value;
         }
         String before = stored.get(key);
-        if (before == null || !mask.hide(key, before).equals(value)) {
+        if (before == null || !mask.standsFor(key, value, before)) {
             throw new ConnectRestException(
                     400,
                     key + " contains " + SecretMask.HIDDEN
@@ -176,7 +176,6 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
         }
     }
 
-    /** A connector can copy a secret to another key in the configuration of its tasks. */
     private static void hide(JsonNode node, boolean isConfig, SecretMask mask) {
         if (node.isArray()) {
             node.forEach(item -> hide(item, false, mask));
@@ -187,8 +186,8 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
             if (!field.getValue().isTextual()) {
                 hide(field.getValue(), key.equals("config"), mask);
             } else if (isConfig) {
-                String hidden = mask.hide(key, field.getValue().asText());
-                field.setValue(TextNode.valueOf(isOfTask ? mask.scrub(hidden) : hidden));
+                String value = field.getValue().asText();
+                field.setValue(TextNode.valueOf(isOfTask ? mask.hideInTask(key, value) : mask.hide(key, value)));
             } else if (key.equals("trace") || key.equals("message")) {
                 field.setValue(TextNode.valueOf(mask.scrub(field.getValue().asText())));
             }

@@ -29,12 +29,45 @@ class SecretMaskTest {
             http.headers                      | Authorization: Bearer ${env:A}    | Authorization: Bearer ${env:A}
             http.url                          | https://h/p?api_key=abc&a=b       | https://h/p?api_key=[hidden]&a=b
             blob.url                          | https://h/p?sv=1&sig=abc          | https://h/p?sv=1&sig=[hidden]
+            http.headers                      | X-Auth-Token: abc                 | X-Auth-Token: [hidden]
+            http.headers                      | {"X-Auth-Token":"abc"}            | {"X-Auth-Token":[hidden]}
+            sasl.jaas.config                  | M required password="${env:A}" pin="1"; | [hidden]
+            sasl.jaas.config                  | M required username="${env:A}" password="b"; | [hidden]
+            basic.auth.user.info              | ${env:A}:word                     | [hidden]
+            connection.uri                    | x://${env:A}:word@db              | x://${env:A}:[hidden]@db
+            query                             | SELECT * FROM scan('host=db password=abc') | SELECT * FROM scan('host=db password=[hidden]')
             db.pass                           | hunter2                           | [hidden]
             key.converter                     | Json                              | Json
             oauth.token.endpoint.url          | https://id:8443/a@b               | https://id:8443/a@b
             """)
     void hidesSecretsButNoReferences(String key, String value, String shown) {
         assertThat(mask(Map.of()).hide(key, value)).isEqualTo(shown);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            basic.auth.user.info | ${env:A}:${env:B}
+            basic.auth.user.info | ann:${file:/run/my-secret:password}
+            sasl.jaas.config     | a.ScramLoginModule required username="ann" password="${env:A}";
+            http.authorization   | Bearer ${env:A}
+            connection.uri       | mongodb://${env:A}:${env:B}@db/shop
+            connection.url       | jdbc:x://db?password="${dir:/run/secrets:db-password}"
+            http.headers         | X-Auth-Token:${env:A},Accept:text/plain
+            bootstrap.servers    | my-token:9092
+            query                | SELECT id FROM users u WHERE token='abcd' AND u.password=v.password
+            table.where          | reset_token='abcd' OR url LIKE '%token=%'
+            """)
+    void showsValuesWithoutASecretUnchanged(String key, String value) {
+        assertThat(mask(Map.of()).hide(key, value)).isEqualTo(value);
+        assertThat(mask(Map.of()).hideInTask(key, value)).isEqualTo(value);
+    }
+
+    @Test
+    void restoresAWholeHiddenValueOnlyForASecretKey() {
+        SecretMask mask = mask(Map.of());
+
+        assertThat(mask.standsFor("pin", "[hidden]", "${env:A}:${env:B}")).isTrue();
+        assertThat(mask.standsFor("url", "[hidden]", "x://ann:word@db")).isFalse();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.millrace.cli.apply.plan;
 
 import io.millrace.cli.apply.plan.Resources.ConnectorSpec;
+import io.millrace.protocol.connector.SecretText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,9 +9,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.config.types.Password;
 
 /** Plans the changes of connectors. Workers show a secret as {@code [hidden]}, and keep it if a change has that text in its place. */
@@ -45,12 +43,14 @@ record ConnectorPlanner(PlanDraft draft) {
         List<String> uncompared = new ArrayList<>();
         new TreeMap<>(wanted.config()).forEach((key, value) -> {
             String old = shown.getOrDefault(key, "");
-            if (value.contains(Password.HIDDEN) && !value.equals(old)) {
+            if (value.equals(Password.HIDDEN) && SecretText.isSecretKey(key) && SecretText.hasReference(old)) {
+                comparable.put(key, old); // workers keep such a value, although they show it
+            } else if (value.contains(Password.HIDDEN) && !value.equals(old)) {
                 draft.problem(
                         id,
                         key + " contains " + Password.HIDDEN
                                 + ", which stands for a secret only in an unchanged value of an existing connector. Write a reference such as ${file:PATH:KEY}.");
-            } else if (!value.equals(old) && mayHide(old, value)) {
+            } else if (!value.equals(old) && mayHide(key, old, value)) {
                 comparable.put(key, old);
                 uncompared.add(key);
             }
@@ -72,12 +72,9 @@ record ConnectorPlanner(PlanDraft draft) {
         }
     }
 
-    /** Whether workers would show a value so. They hide neither a reference nor empty text. */
-    private static boolean mayHide(String shown, String value) {
-        return shown.contains(Password.HIDDEN)
-                && value.matches(Stream.of(shown.split(Pattern.quote(Password.HIDDEN), -1))
-                        .map(Pattern::quote)
-                        .collect(Collectors.joining("(?!\\$\\{[^}:]+:[^}]*})(?s:.+)")));
+    /** Whether workers would show a value so. Only they know which keys a plug-in declares as passwords. */
+    private static boolean mayHide(String key, String shown, String value) {
+        return shown.equals(SecretText.hide(key, value, false)) || shown.equals(SecretText.hide(key, value, true));
     }
 
     private String requireWorkers(ResourceId id, Optional<String> named) {

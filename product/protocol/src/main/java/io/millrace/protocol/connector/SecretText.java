@@ -1,0 +1,142 @@
+package io.millrace.protocol.connector;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.types.Password;
+
+/**
+ * Finds the secrets in the settings of a connector. Workers hide them, and {@code apply} predicts what the workers show. A reference such as
+ * <code>${env:NAME}</code> is no secret. Pure.
+ */
+public final class SecretText {
+    private static final Pattern SECRET_KEY = Pattern.compile(
+            "(?i).*(password|passwd|passphrase|secret|token|credentials?|jaas.config|user.info"
+                    + "|(api|access|account|private|secret|keystore|license).?key|authorization|[._](pwd|pass))(.(json|value|base64))?");
+    private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
+
+    /** Replaces each character of a reference, so that the following patterns neither match inside one nor move. */
+    private static final String BLANK = Character.toString(0xE000);
+
+    private static final String SEPARATORS = "\"':/@,; ";
+    private static final Pattern ONLY_REFERENCES = Pattern.compile(
+            "(?i)(?:bearer |basic |token )?[" + SEPARATORS + "]*+" + BLANK + '[' + SEPARATORS + BLANK + "]*+");
+    private static final Pattern USER_AND_REFERENCE = Pattern.compile("[^:\\s]++:" + BLANK + "++");
+    private static final Pattern HARMLESS_JAAS_OPTION = Pattern.compile(
+            "\\s(?:(?i:username|clientId|principal|serviceName|scope|keyTab|useKeyTab|storeKey|tokenauth)"
+                    + "\\s*=\\s*(?:\"[^\"]*\"|'[^']*'|[^\\s;]+)|[\\w.]+\\s*=\\s*[\"']?" + BLANK + "++[\"']?)");
+    private static final Pattern JAAS_WITHOUT_OPTIONS =
+            Pattern.compile("(?i)\\s*[\\w.$]+\\s+(required|requisite|sufficient|optional)\\s*;?\\s*");
+
+    private static final String USER =
+            "(?:://[^/:@\\s]{0,200}:|jdbc:oracle:\\w{1,10}:[^/@\\s]{1,200}/)(?<user>[^/\\s]{1,1000})@";
+    private static final String PARAMETER = "(?<parameter>\"[^\"]*\"|'[^']*'|\\{[^}]*}|" + BLANK + "+|[^&;\\s]+)";
+
+    /** A host such as {@code my-token:8080} is no header. */
+    private static final String HEADER =
+            "(?:authorization|api[_-]?key|cookie|-(?:token|secret|password)(?!:\\d{1,5}\\b))"
+                    + "\"?: ?+(?:(?:bearer|basic|token) )?+";
+
+    /** The password in a URL, a connection string or an HTTP header. */
+    private static final Pattern EMBEDDED = Pattern.compile(
+            "(?i)" + USER + "|(?:(?:password|passwd|pwd|secret|token|(?:account|access|api)[_-]?key|\\bsig)=|" + HEADER
+                    + ')' + PARAMETER);
+
+    private static final Pattern SQL_KEY = Pattern.compile("(?i)(.*[._])?(where|where.clause|condition)");
+    private static final Pattern SQL = Pattern.compile(
+            "(?is)\\s*+(?:--[^\\n]*+\\s*+){0,50}\\(?\\s*+"
+                    + "(?:select\\s|from\\s|with\\s.*\\sas\\s*\\(|(?:insert|merge)\\s+into\\s|update\\s.*\\sset\\s|delete\\s+from\\s)");
+    private static final Pattern SQL_STRING = Pattern.compile("'([^']*)'");
+
+    /** In SQL, {@code token='a'} compares a column. Only a string can have a URL or a connection string. */
+    private static final Pattern IN_SQL_STRING = Pattern.compile("(?i)" + USER + "|\\b(?:password|pwd)=" + PARAMETER);
+
+    private record Span(int start, int end) {}
+
+    private SecretText() {}
+
+    /** Whether the name of a key says that its whole value is a secret. */
+    public static boolean isSecretKey(String key) {
+        return SECRET_KEY.matcher(key).matches();
+    }
+
+    public static boolean hasReference(String value) {
+        return REFERENCE.matcher(value).find();
+    }
+
+    /** @param isDeclared whether the plug-in declares the key as a password */
+    public static String hide(String key, String value, boolean isDeclared) {
+        if (isDeclared || isSecretKey(key)) {
+            return value.isEmpty() || hasOnlyReferences(key, blank(value)) ? value : Password.HIDDEN;
+        }
+        return replace(value, spans(key, value));
+    }
+
+    /** Hides the passwords in the URLs, connection strings and headers of a message. */
+    public static String hideInMessage(String text) {
+        return replace(text, spans(EMBEDDED.matcher(blank(text))));
+    }
+
+    /** Returns the passwords that are a part of a value, without quotes. */
+    public static List<String> embeddedIn(String key, String value) {
+        return spans(key, value).stream()
+                .map(span -> value.substring(span.start(), span.end()).replaceAll("^[\"']|[\"']$", ""))
+                .toList();
+    }
+
+    /** A login may also name its user and its module. */
+    private static boolean hasOnlyReferences(String key, String blanked) {
+        if (ONLY_REFERENCES.matcher(blanked).matches()) {
+            return true;
+        }
+        if (key.endsWith("user.info")) {
+            return USER_AND_REFERENCE.matcher(blanked).matches();
+        }
+        return blanked.contains(BLANK)
+                && JAAS_WITHOUT_OPTIONS
+                        .matcher(HARMLESS_JAAS_OPTION.matcher(blanked).replaceAll(""))
+                        .matches();
+    }
+
+    private static String blank(String text) {
+        return REFERENCE
+                .matcher(text)
+                .replaceAll(reference -> BLANK.repeat(reference.group().length()));
+    }
+
+    private static List<Span> spans(String key, String value) {
+        String blanked = blank(value);
+        if (!SQL_KEY.matcher(key).matches() && !SQL.matcher(blanked).lookingAt()) {
+            return spans(EMBEDDED.matcher(blanked));
+        }
+        return SQL_STRING
+                .matcher(blanked)
+                .results()
+                .flatMap(
+                        string -> spans(IN_SQL_STRING.matcher(blanked).region(string.start(1), string.end(1))).stream())
+                .toList();
+    }
+
+    private static List<Span> spans(Matcher secrets) {
+        List<Span> spans = new ArrayList<>();
+        for (MatchResult found : secrets.results().toList()) {
+            String group = found.group("user") == null ? "parameter" : "user";
+            if (!ONLY_REFERENCES.matcher(found.group(group)).matches()) {
+                spans.add(new Span(found.start(group), found.end(group)));
+            }
+        }
+        return spans;
+    }
+
+    private static String replace(String text, List<Span> secrets) {
+        var shown = new StringBuilder();
+        int copied = 0;
+        for (Span secret : secrets) {
+            shown.append(text, copied, secret.start()).append(Password.HIDDEN);
+            copied = secret.end();
+        }
+        return shown.append(text, copied, text.length()).toString();
+    }
+}

@@ -40,6 +40,7 @@ final class ModelCluster {
             Map.of("default.replication.factor", "3", "log.retention.hours", "168", "log.cleanup.policy", "delete"));
     final Map<Section, String> unsupported = new EnumMap<>(Section.class);
     final List<String> gaps = new ArrayList<>();
+    final Map<String, String> connectorProblems = new HashMap<>();
     int brokers = 3;
     boolean isOpen;
     boolean hidesQueues;
@@ -58,7 +59,16 @@ final class ModelCluster {
 
     ActualState state() {
         var traits = new ClusterTraits(
-                brokers, brokerConfig, Map.of(), unsupported, isOpen, hidesQueues, Set.of(), Map.of(), List.of("w"));
+                brokers,
+                brokerConfig,
+                Map.of(),
+                unsupported,
+                isOpen,
+                hidesQueues,
+                Set.of(),
+                Map.of(),
+                List.of("w"),
+                connectorProblems);
         return new ActualState(resources, traits, gaps, List.of());
     }
 

@@ -369,6 +369,18 @@ class PlanTest {
     }
 
     @Test
+    void warnsOfAnUnchangedConnectorThatDoesNotWork() {
+        String file = "connectors: {c: {config: {connector.class: %s}}}";
+        ModelCluster cluster = ModelCluster.of(file.formatted("C"));
+        cluster.connectorProblems.put("c", "(failed): No trust store.");
+
+        assertThat(cluster.plan(file.formatted("C"), false).warnings())
+                .containsExactly(
+                        "f.yaml:1: connector c: It matches the file, but does not work (failed): No trust store.");
+        assertThat(cluster.plan(file.formatted("D"), false).warnings()).isEmpty();
+    }
+
+    @Test
     void refusesOnlyTheSectionsThatTheClusterLacks() {
         var cluster = new ModelCluster();
         cluster.unsupported.put(Section.USER_GROUPS, "No groups.");

@@ -49,7 +49,8 @@ public final class Supervisor implements AutoCloseable {
     private static final long REPORT_MS = 5_000;
     private static final long LAG_MS = 3_000;
 
-    private record Followed(Map<String, String> config, SecretMask mask, ConnectorHistory history) {}
+    private record Followed(
+            Map<String, String> config, SecretMask mask, ConnectorHistory history, OutdatedStatuses statuses) {}
 
     /** The observers of tasks, on all workers. */
     public record TaskMonitors(SourceMonitor sources, RunMonitor runs) {}
@@ -169,21 +170,12 @@ public final class Supervisor implements AutoCloseable {
     private Connector supervise(ConnectorInfo info, long nowMs) {
         String name = info.name();
         Map<String, String> settings = ConnectorSecrets.configOf(info);
-        Followed known = followed.get(name);
-        if (known == null || !known.config().equals(settings)) {
-            known = new Followed(
-                    settings,
-                    secrets.mask(settings),
-                    new ConnectorHistory(
-                            leads ? OptionalLong.of(nowMs) : OptionalLong.empty(),
-                            ConnectorVerdict.restartsAreOn(settings)));
-            followed.put(name, known);
-        }
+        Followed known = follow(name, settings, nowMs);
         SecretMask mask = known.mask();
         StatusBackingStore statuses = herder.statusBackingStore();
-        Part instance = part(0, statuses.get(name), mask);
+        Part instance = part(0, statuses.get(name), known, nowMs);
         List<Part> tasks = info.tasks().stream()
-                .map(task -> sources.refine(task, part(task.task(), statuses.get(task), mask)))
+                .map(task -> sources.refine(task, part(task.task(), statuses.get(task), known, nowMs)))
                 .toList();
         String type = SubmittedQuery.isQuery(settings)
                 ? SubmittedQuery.TYPE
@@ -211,6 +203,21 @@ public final class Supervisor implements AutoCloseable {
                 known.history().at(nowMs));
     }
 
+    /** Starts a new history for a new configuration. */
+    private Followed follow(String name, Map<String, String> settings, long nowMs) {
+        Followed known = followed.get(name);
+        if (known != null && known.config().equals(settings)) {
+            return known;
+        }
+        OutdatedStatuses statuses = known == null ? new OutdatedStatuses() : known.statuses();
+        statuses.noteChange(nowMs);
+        var history = new ConnectorHistory(
+                leads ? OptionalLong.of(nowMs) : OptionalLong.empty(), ConnectorVerdict.restartsAreOn(settings));
+        var changed = new Followed(settings, secrets.mask(settings), history, statuses);
+        followed.put(name, changed);
+        return changed;
+    }
+
     private List<ConnectorHistory.Repeatable> repeatableFailures(String connector, List<Part> tasks) {
         return tasks.stream()
                 .filter(Part::hasFailed)
@@ -229,11 +236,14 @@ public final class Supervisor implements AutoCloseable {
                 .map(run -> TaskFailure.of(task.id(), run, task.error(), trace));
     }
 
-    private Part part(int id, @Nullable AbstractStatus<?> status, SecretMask mask) {
+    private Part part(int id, @Nullable AbstractStatus<?> status, Followed connector, long nowMs) {
         if (status == null) {
             return new Part(id, "UNASSIGNED", "", false, "");
         }
-        String error = ErrorSummary.of(mask.scrub(Objects.toString(status.trace(), "")));
+        if (connector.statuses().observe(nowMs, status)) {
+            return new Part(id, "RESTARTING", status.workerId(), groups.mayBeMember(status.workerId()), "");
+        }
+        String error = ErrorSummary.of(connector.mask().scrub(Objects.toString(status.trace(), "")));
         return new Part(id, status.state().name(), status.workerId(), groups.mayBeMember(status.workerId()), error);
     }
 

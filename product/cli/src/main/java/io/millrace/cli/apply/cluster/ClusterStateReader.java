@@ -18,6 +18,7 @@ import io.millrace.migration.admin.SuperUsers;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.connector.ConnectorList;
+import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.registry.state.CompatibilityLevel;
@@ -51,6 +52,7 @@ public final class ClusterStateReader {
     private final Map<Section, String> unsupported = new EnumMap<>(Section.class);
     private final Set<String> inactiveGroups = new HashSet<>();
     private final List<String> workers = new ArrayList<>();
+    private final Map<String, String> connectorProblems = new HashMap<>();
 
     private ClusterStateReader(Admin admin, Resources wanted, Prefixes prefixes) {
         this.admin = admin;
@@ -108,7 +110,8 @@ public final class ClusterStateReader {
                 hidesQueues,
                 inactiveGroups,
                 levels,
-                workers);
+                workers,
+                connectorProblems);
         return new ActualState(found, traits, gaps, foreignTopics);
     }
 
@@ -202,6 +205,10 @@ public final class ClusterStateReader {
             Map<String, String> config = new TreeMap<>(row.get().connector().config());
             config.remove("name");
             found.connectors().put(name, new ConnectorSpec(Optional.of(row.get().workers()), config));
+            ConnectorVerdict verdict = row.get().verdict();
+            if (verdict.hasProblem()) {
+                connectorProblems.put(name, '(' + verdict.state() + "): " + verdict.problem() + ' ' + verdict.action());
+            }
         }
     }
 }

@@ -21,6 +21,7 @@ import java.util.Set;
  * @param inactiveGroups groups of users that match no client
  * @param defaultLevels the compatibility level that each subject of the files has without one of its own
  * @param workers the groups of Connect workers that run
+ * @param connectorProblems the state and the problem of each connector that does not work
  */
 public record ClusterTraits(
         int brokers,
@@ -31,7 +32,8 @@ public record ClusterTraits(
         boolean hidesQueues,
         Set<String> inactiveGroups,
         Map<String, CompatibilityLevel> defaultLevels,
-        List<String> workers) {
+        List<String> workers,
+        Map<String, String> connectorProblems) {
     public Optional<String> name() {
         return Optional.ofNullable(brokerConfig.get(BrokerClusterKeys.NAME)).filter(name -> !name.isBlank());
     }

@@ -64,7 +64,17 @@ record ConnectorPlanner(PlanDraft draft) {
                     present == null ? "" : String.join(", ", diff.keys()),
                     "",
                     new ChangeRequest.PutConnector(workers, wanted.config()));
-        } else if (!uncompared.isEmpty()) {
+        } else {
+            warnOfUnchanged(id, uncompared);
+        }
+    }
+
+    private void warnOfUnchanged(ResourceId id, List<String> uncompared) {
+        String problem = draft.cluster.connectorProblems().get(id.name());
+        if (problem != null) {
+            draft.warn(id, "It matches the file, but does not work " + problem);
+        }
+        if (!uncompared.isEmpty()) {
             draft.warn(
                     id,
                     "The workers hide " + String.join(", ", uncompared)

@@ -328,14 +328,42 @@ class ConnectCommandsTest {
         root.run("connector delete late");
     }
 
+    @Test
+    void runsASourceAsAUserOfItsOwnWithTheAclsThatTheRefusalNames() throws Exception {
+        root.run("topic create own");
+        Path input = Files.writeString(files.resolve("own.txt"), "by ann");
+        String login = ScramLoginModule.class.getName() + " required username=\"ann\" password=\"ann-password\";";
+        String create = "connector create "
+                + sink(
+                        "own",
+                        "connector.class",
+                        "FileSource",
+                        "file",
+                        input.toString(),
+                        "producer.override.sasl.jaas.config",
+                        login);
+        assertThat(root.run(ExitCode.USAGE, create)).contains("offsets.storage.topic", "'millrace-connect-own-*'");
+
+        root.run("acl add --user ann --all --transactional-id millrace-connect-own-*");
+        root.run(create + " --set offsets.storage.topic=own.offsets");
+
+        eventually(() -> assertThat(root.run("consume own --until-end -X isolation.level=read_committed"))
+                .contains("by ann"));
+        root.run("connector delete own");
+    }
+
     /** The second worker is not the leader, so its requests travel through the cluster. */
     @Test
     void keepsAHiddenPasswordThatIsWrittenBack() throws Exception {
         Path out = target("kept");
         root.run("topic create kept");
         String url = "jdbc:x://db/shop?password=in-the-url&ssl=true";
-        var created =
-                rest(1, "root", "POST /connectors", Files.readString(Path.of(sink("kept", "pin", PIN, "url", url))));
+        var created = rest(
+                1,
+                "root",
+                "POST /connectors",
+                Files.readString(
+                        Path.of(sink("kept", "pin", PIN, "url", url, "consumer.override.group.protocol", "consumer"))));
         assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
         assertThat(created.body()).contains("password=[hidden]&ssl=true").doesNotContain(PIN, "in-the-url");
         assertThat(AUDIT)
@@ -458,6 +486,10 @@ class ConnectCommandsTest {
         assertThat(root.run(ExitCode.USAGE, "connector create --set commits=maybe " + sink("bad")))
                 .contains("commits")
                 .doesNotContain("endpoint");
+        assertThat(root.run(
+                        ExitCode.USAGE,
+                        "connector create " + sink("bad", "connector.class", "FileSource", "errors.tolerance", "all")))
+                .contains("errors.tolerance=all cannot skip");
         Path broken = Files.writeString(files.resolve("broken.json"), "{\"pin\": " + PIN + '}');
         assertThat(root.run(ExitCode.USAGE, "connector create " + broken))
                 .contains("not valid JSON in line 1")

@@ -70,7 +70,7 @@ public final class RunningWorker implements AutoCloseable {
             group = config.groupId();
             Map<String, Object> connection = WorkerSettings.connection(config.originals());
             queries.withConnection(connection).install();
-            id = start(settings, config, plugins, connection, host);
+            id = start(settings.withValues(config.originals()), config, plugins, connection, host);
         } catch (RuntimeException | InterruptedException e) {
             close();
             throw e;
@@ -94,7 +94,8 @@ public final class RunningWorker implements AutoCloseable {
         server.initializeServer();
         URI url = server.advertisedUrl();
         String workerId = WorkerCalls.workerId(url);
-        Herder herder = new HerderAssembly(config, plugins).create(workerId, url, client);
+        Herder herder =
+                new HerderAssembly(config, plugins, settings.hasDefaultTransactions()).create(workerId, url, client);
         var secrets = add(new ConnectorSecrets(herder, config));
         var secretFilter = new SecretFilter(herder, secrets);
 

@@ -2,11 +2,13 @@ package io.millrace.connect;
 
 import com.google.common.collect.Maps;
 import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.connector.SecretText;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -28,6 +30,8 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
     private static final String GROUP_DEFAULT = "millrace-connect";
     private static final String LISTENERS = "listeners";
     private static final String CONFIG_TOPIC = "config.storage.topic";
+    private static final String TRANSACTIONS = "exactly.once.source.support";
+    private static final String BOOTSTRAP = "bootstrap.servers";
     private static final String JSON = "org.apache.kafka.connect.json.JsonConverter";
     private static final Pattern LISTENER = Pattern.compile("(?i)(https?)://\\[?([\\w%.:-]*)]?:\\d+");
     private static final Pattern LOOPBACK = Pattern.compile("(?i)localhost|127(\\.\\d{1,3}){3}|::1");
@@ -38,8 +42,7 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
     static <V> Map<String, V> connection(Map<String, V> config) {
         return new HashMap<>(Maps.filterKeys(
                 config,
-                key -> key.equals("bootstrap.servers")
-                        || CONNECTION_KEY.matcher(key).matches()));
+                key -> key.equals(BOOTSTRAP) || CONNECTION_KEY.matcher(key).matches()));
     }
 
     /**
@@ -66,10 +69,32 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
         return config;
     }
 
+    /**
+     * Returns these settings with the values that their references stand for.
+     *
+     * @param resolved the configuration after its providers have run
+     * @throws ConfigException if the address of the cluster is a reference without a value
+     */
+    WorkerSettings withValues(Map<String, ?> resolved) {
+        Map<String, String> values = new HashMap<>(given);
+        values.replaceAll((key, value) -> Objects.toString(resolved.get(key), value));
+        String address = values.getOrDefault(BOOTSTRAP, "");
+        if (SecretText.hasReference(address)) {
+            throw new ConfigException(
+                    BOOTSTRAP + " is " + address + ", but no provider has a value for that. Set the"
+                            + " variable. Its name must start with CONNECT_SECRET_, unless the file has its own config.providers");
+        }
+        return new WorkerSettings(values, plugins, secrets, insecure);
+    }
+
     /** A group from Apache Kafka may have workers, and ACLs, that are not prepared for transactions. */
+    boolean hasDefaultTransactions() {
+        return !given.containsKey(CONFIG_TOPIC) && !given.containsKey(TRANSACTIONS);
+    }
+
     private void addStorage(Map<String, String> config) {
-        if (!given.containsKey(CONFIG_TOPIC)) {
-            config.putIfAbsent("exactly.once.source.support", "enabled");
+        if (hasDefaultTransactions()) {
+            config.put(TRANSACTIONS, "enabled");
         }
         String group = given.getOrDefault("group.id", GROUP_DEFAULT);
         String suffix = group.equals(GROUP_DEFAULT) ? "" : '_' + group;
@@ -93,7 +118,6 @@ public record WorkerSettings(Map<String, String> given, Path plugins, Optional<P
             }
         }
         config.putIfAbsent("consumer.isolation.level", "read_committed");
-        config.putIfAbsent("consumer.session.timeout.ms", "10000"); // a lost worker keeps its partitions for this time
         if (config.getOrDefault("consumer.group.protocol", "").equalsIgnoreCase("consumer")) {
             config.remove("consumer.session.timeout.ms"); // that protocol refuses the key
         }

@@ -46,6 +46,17 @@ class WorkerSettingsTest {
     }
 
     @Test
+    void decidesByTheValuesOfReferences() {
+        Map<String, String> file = Map.of("bootstrap.servers", "${env:AT}", "security.protocol", "${env:HOW}");
+        var settings = new WorkerSettings(file, Path.of("plugins"), Optional.empty(), false);
+
+        assertThat(settings.withValues(Map.of("bootstrap.servers", "a:1", "security.protocol", "SASL_SSL"))
+                        .hasLogins())
+                .isTrue();
+        assertThatThrownBy(() -> settings.withValues(file)).hasMessageContaining("${env:AT}, but no provider");
+    }
+
+    @Test
     void keepsWhatAFileOfApacheKafkaSets() {
         Map<String, String> file = Map.of(
                 "group.id", "connect-cluster",

@@ -16,6 +16,7 @@ import io.millrace.cli.sql.SupervisedQuery;
 import io.millrace.connect.RunningWorker;
 import io.millrace.connect.WorkerSettings;
 import io.millrace.connect.query.QueryHost;
+import io.millrace.protocol.connector.SecretText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;
@@ -130,7 +131,10 @@ public final class ConnectCommand extends CliCommand {
         Map<String, String> file = config == null ? Map.of() : PropertiesFile.read("--config", config);
         Map<String, String> settings = settings(file);
         JERSEY.setLevel(Level.SEVERE);
-        new BootstrapServers(settings.getOrDefault(BOOTSTRAP, "")).requireReachable();
+        String address = settings.getOrDefault(BOOTSTRAP, "");
+        if (!SecretText.hasReference(address)) { // the worker resolves one, because its provider can be a plug-in
+            new BootstrapServers(address).requireReachable();
+        }
 
         ConnectionWarnings.limit((LoggerContext) LoggerFactory.getILoggerFactory(), System::nanoTime);
         var signal = new StopSignal(STOP_TIMEOUT);

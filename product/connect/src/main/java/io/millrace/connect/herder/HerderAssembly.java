@@ -2,7 +2,6 @@ package io.millrace.connect.herder;
 
 import java.net.URI;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.utils.Time;
@@ -11,7 +10,6 @@ import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.Worker;
 import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
-import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
 import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.apache.kafka.connect.runtime.rest.RestClient;
 import org.apache.kafka.connect.storage.Converter;
@@ -20,8 +18,12 @@ import org.apache.kafka.connect.storage.KafkaOffsetBackingStore;
 import org.apache.kafka.connect.util.ConnectUtils;
 import org.apache.kafka.connect.util.SharedTopicAdmin;
 
-/** Creates the herder of a distributed worker from the public constructors of Kafka Connect. */
-public record HerderAssembly(DistributedConfig config, Plugins plugins) {
+/**
+ * Creates the herder of a distributed worker from the public constructors of Kafka Connect.
+ *
+ * @param hasDefaultTransactions whether sources write in transactions without the user having chosen that
+ */
+public record HerderAssembly(DistributedConfig config, Plugins plugins, boolean hasDefaultTransactions) {
     /**
      * @param url that the worker advertises
      * @param client for requests to other workers
@@ -37,23 +39,14 @@ public record HerderAssembly(DistributedConfig config, Plugins plugins) {
 
         var offsets = new KafkaOffsetBackingStore(admin, () -> clientIdBase, offsetKeyConverter());
         offsets.configure(config);
-        var worker = new Worker(workerId, Time.SYSTEM, plugins, config, offsets, policy);
+        var withDefaults = new SessionTimeoutDefault(policy, config.originalsWithPrefix("consumer."));
+        var worker = new Worker(workerId, Time.SYSTEM, plugins, config, offsets, withDefaults);
         Converter values = worker.getInternalValueConverter();
         var statuses = new StartFailureStore(values, admin, clientIdBase);
         statuses.configure(config);
         var configs = new KafkaConfigBackingStore(values, config, worker.configTransformer(), admin, clientIdBase);
-        return new DistributedHerder(
-                config,
-                Time.SYSTEM,
-                worker,
-                clusterId,
-                statuses,
-                configs,
-                url.toString(),
-                client,
-                policy,
-                List.of(),
-                admin);
+        var stores = new ExtendedHerder.Stores(statuses, configs, admin);
+        return new ExtendedHerder(this, worker, stores, url.toString(), client, policy);
     }
 
     /** The herder closes it. */

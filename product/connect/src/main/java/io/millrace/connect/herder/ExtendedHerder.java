@@ -1,0 +1,63 @@
+package io.millrace.connect.herder;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigValue;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
+import org.apache.kafka.connect.runtime.ConnectorConfig;
+import org.apache.kafka.connect.runtime.SourceConnectorConfig;
+import org.apache.kafka.connect.runtime.Worker;
+import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
+import org.apache.kafka.connect.runtime.rest.RestClient;
+import org.apache.kafka.connect.source.SourceConnector;
+import org.apache.kafka.connect.storage.ConfigBackingStore;
+import org.apache.kafka.connect.storage.StatusBackingStore;
+import org.apache.kafka.connect.util.SharedTopicAdmin;
+
+/** Refuses the settings of sources that Millrace's defaults would change. */
+final class ExtendedHerder extends DistributedHerder {
+    private final Optional<TransactionConflicts> conflicts;
+
+    /** @param admin is closed with the herder */
+    record Stores(StatusBackingStore statuses, ConfigBackingStore configs, SharedTopicAdmin admin) {}
+
+    ExtendedHerder(
+            HerderAssembly assembly,
+            Worker worker,
+            Stores stores,
+            String url,
+            RestClient client,
+            ConnectorClientConfigOverridePolicy policy) {
+        super(
+                assembly.config(),
+                Time.SYSTEM,
+                worker,
+                assembly.config().kafkaClusterId(),
+                stores.statuses(),
+                stores.configs(),
+                url,
+                client,
+                policy,
+                List.of(),
+                stores.admin());
+        conflicts = assembly.hasDefaultTransactions()
+                ? Optional.of(new TransactionConflicts(assembly.config().groupId()))
+                : Optional.empty();
+    }
+
+    @Override
+    protected Map<String, ConfigValue> validateSourceConnectorConfig(
+            SourceConnector connector, ConfigDef keys, Map<String, String> config) {
+        Map<String, ConfigValue> result = super.validateSourceConnectorConfig(connector, keys, config);
+        String name = Objects.toString(config.get(ConnectorConfig.NAME_CONFIG), "");
+        Map<String, String> stored = Objects.requireNonNullElse(rawConfig(name), Map.of());
+        ConfigValue support =
+                result.computeIfAbsent(SourceConnectorConfig.EXACTLY_ONCE_SUPPORT_CONFIG, ConfigValue::new);
+        conflicts.ifPresent(rules -> rules.find(config, stored).forEach(support::addErrorMessage));
+        return result;
+    }
+}

@@ -352,6 +352,26 @@ class ConnectCommandsTest {
         root.run("connector delete own");
     }
 
+    @Test
+    void stopsASinkAndRepeatsItsTopicAfterAReset() throws Exception {
+        Path out = target("again");
+        root.run("topic create again --partitions 1");
+        root.run("connector create " + sink("again"));
+        produce("again", "a");
+        eventually(() -> assertThat(root.run("connector offsets --json again"))
+                .contains("\"kafka_topic\":\"again\"", "\"offset\":{\"kafka_offset\":1}"));
+        assertThat(ann.run(ExitCode.FAILED, "connector offsets again")).contains("DESCRIBE_CONFIGS");
+        assertThat(root.run(ExitCode.FAILED, "connector reset again")).contains("millrace connector stop again");
+
+        assertThat(root.run("connector stop again")).contains("is stopped");
+        root.run("connector reset again");
+        assertThat(root.run("connector offsets again")).contains("no committed offsets");
+        root.run("connector resume again");
+
+        eventually(() -> assertThat(out).content().hasLineCount(2));
+        root.run("connector delete again");
+    }
+
     /** The second worker is not the leader, so its requests travel through the cluster. */
     @Test
     void keepsAHiddenPasswordThatIsWrittenBack() throws Exception {

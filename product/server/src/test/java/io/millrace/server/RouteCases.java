@@ -186,7 +186,7 @@ final class RouteCases {
                 AdoptTopic CancelMoves DescribeMoves DiscardUnknownLogs FreeDeletedTopic GiveUpOffsets SetMaintenance RequestMoves AppendMoves PinTopic
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
                 AlterUserGroups DescribeUserGroups
-                ChangeConnector DescribeConnectors
+                ChangeConnector DescribeConnectors DescribeConnectorOffsets
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients
                 Report.damage Report.deleted Report.disks Report.files Report.lag Report.lost_objects Report.memory Report.pins Report.repair
                 Report.store Report.suspect Report.tiered Report.topics Report.traffic Report.unknown Report.writers""")) {

@@ -8,6 +8,7 @@ import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.connector.ConnectorChange;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorList.Row;
+import io.millrace.protocol.connector.ConnectorOffsets;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import java.time.Duration;
 import java.util.HashMap;
@@ -146,6 +147,12 @@ public final class ConnectorClient implements AutoCloseable {
             }
             throw CliException.usage(explain(String.valueOf(e.getMessage())), e);
         }
+    }
+
+    ConnectorOffsets offsets(Row row) {
+        return patient.call(
+                ConnectorOffsets.TYPE,
+                new ConnectorOffsets.Request(row.workers(), row.connector().name()));
     }
 
     /** Leaves out Kafka Connect's advice on its REST API, and its list of all plug-ins with their class loaders. */

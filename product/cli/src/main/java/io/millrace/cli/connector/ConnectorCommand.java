@@ -11,9 +11,12 @@ import picocli.CommandLine.Command;
             ConnectorCreateCommand.class,
             ConnectorListCommand.class,
             ConnectorDescribeCommand.class,
+            ConnectorOffsetsCommand.class,
             ConnectorControlCommand.Pause.class,
+            ConnectorControlCommand.Stop.class,
             ConnectorControlCommand.Resume.class,
             ConnectorControlCommand.Restart.class,
+            ConnectorControlCommand.Reset.class,
             ConnectorControlCommand.Delete.class
         },
         footer = """

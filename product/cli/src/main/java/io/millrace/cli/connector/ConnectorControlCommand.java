@@ -1,15 +1,18 @@
 package io.millrace.cli.connector;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.Terminal;
 import io.millrace.protocol.connector.ConnectorChange;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorVerdict;
+import io.millrace.protocol.connector.SubmittedQuery;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code millrace connector pause}, {@code resume}, {@code restart} and {@code delete}. */
+/** {@code millrace connector pause}, {@code stop}, {@code resume}, {@code restart}, {@code reset} and {@code delete}. */
 abstract class ConnectorControlCommand extends ConnectorSubcommand {
     @Parameters(paramLabel = "NAME", description = "The connector.")
     String name = "";
@@ -19,6 +22,17 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         ConnectorList.Row row = connectors.require(name);
         connectors.change(new ConnectorChange(row.workers(), name, action, Map.of()));
         return row;
+    }
+
+    final void halt(ConnectorClient connectors, String action, String state) {
+        send(connectors, action);
+        ConnectorList.Row row = connectors.await(name, state::equals);
+        if (!row.verdict().state().equals(state)) {
+            throw CliException.failed(
+                    "Connector '" + name + "' is still " + row.verdict().state() + ", and will be " + state
+                            + " when its tasks respond. See 'millrace connector describe'.");
+        }
+        printState(row);
     }
 
     @Command(
@@ -32,14 +46,23 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
     static final class Pause extends ConnectorControlCommand {
         @Override
         void run(ConnectorClient connectors) {
-            send(connectors, ConnectorChange.PAUSE);
-            ConnectorList.Row row = connectors.await(name, ConnectorVerdict.PAUSED::equals);
-            if (!row.verdict().state().equals(ConnectorVerdict.PAUSED)) {
-                throw CliException.failed(
-                        "Connector '" + name + "' is still " + row.verdict().state()
-                                + ", and pauses when its tasks respond. See 'millrace connector describe'.");
-            }
-            printState(row);
+            halt(connectors, ConnectorChange.PAUSE, ConnectorVerdict.PAUSED);
+        }
+    }
+
+    @Command(
+            name = "stop",
+            header = "Stop a connector, and close its tasks.",
+            description =
+                    "Unlike a paused connector, it has no connections. It keeps its offsets, which 'reset' can delete.",
+            footer = """
+            Example:
+              millrace connector stop shop-db\
+            """)
+    static final class Stop extends ConnectorControlCommand {
+        @Override
+        void run(ConnectorClient connectors) {
+            halt(connectors, ConnectorChange.STOP, ConnectorVerdict.STOPPED);
         }
     }
 
@@ -74,6 +97,47 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         void run(ConnectorClient connectors) {
             send(connectors, ConnectorChange.RESTART);
             printResult("Connector '" + name + "' restarts.", "name", name, "restarted", true);
+        }
+    }
+
+    @Command(
+            name = "reset",
+            header = "Delete the offsets of a stopped connector.",
+            description = "After 'resume', it starts like a new connector, and copies everything again.",
+            footer = """
+            Examples:
+              millrace connector stop shop-db
+              millrace connector reset shop-db
+              millrace connector resume shop-db\
+            """)
+    static final class Reset extends ConnectorControlCommand {
+        @Option(
+                names = {"-y", "--yes"},
+                description = "Do not ask. Scripts are never asked.")
+        boolean yes;
+
+        @Override
+        void run(ConnectorClient connectors) {
+            ConnectorList.Row row = connectors.require(name);
+            if (row.connector().type().equals(SubmittedQuery.TYPE)) {
+                throw CliException.usage("The query '" + name + "' keeps its offsets in the group "
+                        + row.connector().consumerGroup() + ". Stop it, and use 'millrace group reset'.");
+            }
+            if (!row.connector().tasks().isEmpty()) {
+                throw CliException.failed("Connector '" + name + "' is "
+                        + row.verdict().state() + ". Stop it first with 'millrace connector stop " + name + "'.");
+            }
+            if (!yes && Terminal.isStdinTerminal() && Terminal.isStderrTerminal()) {
+                Terminal.confirmDeletion("Delete the offsets of " + name + "? It will copy everything again.", err());
+            }
+            send(connectors, ConnectorChange.RESET);
+            printResult(
+                    "Deleted the offsets of connector '" + name + "'. Start it with 'millrace connector resume " + name
+                            + "'.",
+                    "name",
+                    name,
+                    "reset",
+                    true);
         }
     }
 

@@ -24,9 +24,13 @@ public record ConnectorChange(String workers, String name, String action, Map<St
     public static final String REPLACE = "replace";
 
     public static final String PAUSE = "pause";
+    public static final String STOP = "stop";
     public static final String RESUME = "resume";
     public static final String RESTART = "restart";
     public static final String DELETE = "delete";
+
+    /** Deletes the offsets of a stopped connector. */
+    public static final String RESET = "reset";
 
     /** Leaves out the configuration, which can have passwords. */
     @Override

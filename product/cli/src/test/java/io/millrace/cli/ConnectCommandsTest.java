@@ -477,6 +477,23 @@ class ConnectCommandsTest {
     }
 
     @Test
+    void changesTheLevelOfALoggerOnOneWorkerOrOnAll() throws Exception {
+        assertThat(rest(0, "root", "PUT /admin/loggers/shop", "{\"level\":\"DEBUG\"}")
+                        .body())
+                .isEqualTo("[\"shop\"]");
+        assertThat(rest(0, "root", "GET /admin/loggers/shop", "").body()).contains("\"level\":\"DEBUG\"");
+        assertThat(rest(0, "root", "PUT /admin/loggers/shop", "{\"level\":\"LOUD\"}")
+                        .body())
+                .contains("400", "LOUD");
+
+        assertThat(rest(1, "root", "PUT /admin/loggers/shop?scope=cluster", "{\"level\":\"TRACE\"}")
+                        .statusCode())
+                .isEqualTo(204);
+        eventually(() ->
+                assertThat(LoggerFactory.getLogger("shop").isTraceEnabled()).isTrue());
+    }
+
+    @Test
     void acceptsTheTokensThatTheClusterAccepts() throws Exception {
         long expiryMs = System.currentTimeMillis() + 600_000;
         String valid = "Bearer " + TokenLogins.token("ann", expiryMs, List.of());

@@ -6,6 +6,7 @@ import io.millrace.connect.guard.ConnectorSecrets;
 import io.millrace.connect.guard.GuardedRestServer;
 import io.millrace.connect.guard.SecretFilter;
 import io.millrace.connect.herder.HerderAssembly;
+import io.millrace.connect.herder.LogLevels;
 import io.millrace.connect.plugin.PluginDirectory;
 import io.millrace.connect.query.QueryHost;
 import io.millrace.connect.relay.LocalApi;
@@ -53,7 +54,8 @@ public final class RunningWorker implements AutoCloseable {
      */
     public record WorkerHost(
             Function<String, Map<String, String>> tokenLogin,
-            Function<Consumer<Throwable>, AutoCloseable> retriedPolls) {}
+            Function<Consumer<Throwable>, AutoCloseable> retriedPolls,
+            LogLevels levels) {}
 
     /**
      * Returns when the worker has joined its group.
@@ -94,8 +96,8 @@ public final class RunningWorker implements AutoCloseable {
         server.initializeServer();
         URI url = server.advertisedUrl();
         String workerId = WorkerCalls.workerId(url);
-        Herder herder =
-                new HerderAssembly(config, plugins, settings.hasDefaultTransactions()).create(workerId, url, client);
+        Herder herder = new HerderAssembly(config, plugins, settings.hasDefaultTransactions(), host.levels())
+                .create(workerId, url, client);
         var secrets = add(new ConnectorSecrets(herder, config));
         var secretFilter = new SecretFilter(herder, secrets);
 

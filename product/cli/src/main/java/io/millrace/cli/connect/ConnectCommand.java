@@ -143,7 +143,8 @@ public final class ConnectCommand extends CliCommand {
         try (var worker = new RunningWorker(
                 new WorkerSettings(settings, plugins.directory(), Optional.ofNullable(secrets), insecure),
                 new QueryHost(SupervisedQuery.command(), queryOptions(), clientSettings(file)),
-                new RunningWorker.WorkerHost(SavedLoginCallbacks::settingsOfToken, RetriedPolls::follow))) {
+                new RunningWorker.WorkerHost(
+                        SavedLoginCallbacks::settingsOfToken, RetriedPolls::follow, LogbackLevels.ofThisProcess()))) {
             signal.onSignal(stop::countDown);
             out().println("Worker " + worker.id() + " has joined the group " + worker.group() + ". REST API: "
                     + settings.get("listeners"));

@@ -1,6 +1,7 @@
 package io.millrace.connect.guard;
 
 import jakarta.ws.rs.Priorities;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** Kafka Connect's REST server, with filters that no configuration can remove. They also cover {@code admin.listeners}. */
 public final class GuardedRestServer extends ConnectRestServer {
     private List<Object> filters = List.of();
+    private List<Object> adminResources = List.of();
 
     public GuardedRestServer(WorkerConfig config, RestClient client) {
         super(config.rebalanceTimeout(), client, config.originals());
@@ -26,7 +28,19 @@ public final class GuardedRestServer extends ConnectRestServer {
      */
     public void open(Herder herder, List<Object> guards) {
         filters = guards;
+        adminResources = List.of(new LoggerResource(herder));
         initializeResources(herder);
+    }
+
+    @Override
+    protected Collection<Class<?>> adminResources() {
+        return List.of();
+    }
+
+    @Override
+    protected void configureAdminResources(ResourceConfig admin) {
+        super.configureAdminResources(admin);
+        adminResources.forEach(admin::register);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.millrace.connect.herder;
 
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -13,14 +14,16 @@ import org.apache.kafka.connect.runtime.SourceConnectorConfig;
 import org.apache.kafka.connect.runtime.Worker;
 import org.apache.kafka.connect.runtime.distributed.DistributedHerder;
 import org.apache.kafka.connect.runtime.rest.RestClient;
+import org.apache.kafka.connect.runtime.rest.entities.LoggerLevel;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.storage.ConfigBackingStore;
 import org.apache.kafka.connect.storage.StatusBackingStore;
 import org.apache.kafka.connect.util.SharedTopicAdmin;
 
-/** Refuses the settings of sources that Millrace's defaults would change. */
+/** Refuses the settings of sources that Millrace's defaults would change, and changes the levels of its loggers. */
 final class ExtendedHerder extends DistributedHerder {
     private final Optional<TransactionConflicts> conflicts;
+    private final LogLevels levels;
 
     /** @param admin is closed with the herder */
     record Stores(StatusBackingStore statuses, ConfigBackingStore configs, SharedTopicAdmin admin) {}
@@ -47,6 +50,18 @@ final class ExtendedHerder extends DistributedHerder {
         conflicts = assembly.hasDefaultTransactions()
                 ? Optional.of(new TransactionConflicts(assembly.config().groupId()))
                 : Optional.empty();
+        levels = assembly.levels();
+    }
+
+    @Override
+    public Map<String, LoggerLevel> allLoggerLevels() {
+        return levels.all();
+    }
+
+    /** Kafka Connect also calls this on each worker for a change with the scope {@code cluster}. */
+    @Override
+    public List<String> setWorkerLoggerLevel(String logger, String level) {
+        return levels.set(logger, level.toUpperCase(Locale.ROOT));
     }
 
     @Override

@@ -23,7 +23,8 @@ import org.apache.kafka.connect.util.SharedTopicAdmin;
  *
  * @param hasDefaultTransactions whether sources write in transactions without the user having chosen that
  */
-public record HerderAssembly(DistributedConfig config, Plugins plugins, boolean hasDefaultTransactions) {
+public record HerderAssembly(
+        DistributedConfig config, Plugins plugins, boolean hasDefaultTransactions, LogLevels levels) {
     /**
      * @param url that the worker advertises
      * @param client for requests to other workers

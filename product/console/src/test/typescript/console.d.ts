@@ -172,6 +172,6 @@ interface ConnectorRow {
   verdict: { state: string; problem: string; action: string };
   connector: {
     name: string; type: string; consumerGroup: string;
-    tasks: unknown[]; history: { failedMs: number; lastError: string };
+    tasks: unknown[]; skipped: { records: number; deadLetters: number }; history: { failedMs: number; lastError: string };
   };
 }

@@ -372,6 +372,23 @@ class ConnectCommandsTest {
         root.run("connector delete again");
     }
 
+    @Test
+    void countsTheSkippedRecordsAndDeadLettersOfASink() throws Exception {
+        root.run("topic create lossy");
+        root.run("connector create " + sink("lossy", "value.converter", "org.apache.kafka.connect.json.JsonConverter")
+                + " --set errors.tolerance=all --set errors.deadletterqueue.topic.name=lossy.dead"
+                + " --set errors.deadletterqueue.topic.replication.factor=1");
+        produce("lossy", "no JSON", "nor this");
+
+        eventually(() -> assertThat(root.run("connector list"))
+                .containsPattern("lossy +sink +running .*Skipped records: 2\\. Dead letters: 2\\."));
+        assertThat(describe("lossy").path("skippedRecords").asLong()).isEqualTo(2);
+        assertThat(get(broker.consoleAddress().join(), "/api/connectors")).contains("\"deadLetters\":2");
+        eventually(() -> assertThat(get(broker.metricsAddress(), "/metrics"))
+                .contains("millrace_connector_dead_letters{connector=\"lossy\",workers=\"millrace-connect\"} 2.0"));
+        root.run("connector delete lossy");
+    }
+
     /** The second worker is not the leader, so its requests travel through the cluster. */
     @Test
     void keepsAHiddenPasswordThatIsWrittenBack() throws Exception {

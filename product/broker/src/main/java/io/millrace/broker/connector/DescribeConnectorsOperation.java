@@ -52,6 +52,7 @@ public record DescribeConnectorsOperation(ConnectorReports reports) implements O
                 full.tasks(),
                 full.consumerGroup(),
                 full.lag(),
+                full.skipped(),
                 full.history());
         return ConnectorList.Row.of(row.workers(), connector, row.verdict());
     }

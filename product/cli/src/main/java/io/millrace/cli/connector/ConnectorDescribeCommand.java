@@ -60,6 +60,7 @@ final class ConnectorDescribeCommand extends ConnectorSubcommand {
         line(text, "Next step", row.verdict().action());
         line(text, "Group", connector.consumerGroup());
         line(text, "Lag", Objects.toString(lag(row), ""));
+        line(text, "Errors", skipped(row));
         line(text, "Restarts", history.restarts() == 0 ? "" : Integer.toString(history.restarts()));
         if (!history.lastError().isEmpty()
                 && !history.lastError().equals(row.verdict().problem())) {

@@ -46,9 +46,10 @@ final class ConnectorListCommand extends ConnectorSubcommand {
 
     private static String lastError(ConnectorList.Row row) {
         ConnectorReport.History history = row.connector().history();
-        String text = row.verdict().hasProblem() || history.lastError().isEmpty()
+        String error = row.verdict().hasProblem() || history.lastError().isEmpty()
                 ? row.verdict().problem()
                 : Amounts.duration(history.failedMs()) + " ago: " + history.lastError();
+        String text = row.verdict().hasProblem() ? error : (skipped(row) + ' ' + error).strip();
         return text.length() <= ERROR_CHARS_MAX ? text : text.substring(0, ERROR_CHARS_MAX) + "...";
     }
 }

@@ -47,8 +47,18 @@ abstract class ConnectorSubcommand extends ResultCommand {
                 "tasks", connector.tasks().size(),
                 "runningTasks", row.runningTasks(),
                 "lag", lag(row),
+                "skippedRecords", connector.skipped().records(),
+                "deadLetters", connector.skipped().deadLetters(),
                 "restarts", connector.history().restarts(),
                 "lastError", nullIfEmpty(connector.history().lastError()));
+    }
+
+    /** Empty if the connector has skipped no record. */
+    static String skipped(ConnectorList.Row row) {
+        ConnectorReport.Skipped skipped = row.connector().skipped();
+        return skipped.equals(ConnectorReport.Skipped.NONE)
+                ? ""
+                : "Skipped records: " + skipped.records() + ". Dead letters: " + skipped.deadLetters() + '.';
     }
 
     static @Nullable Long lag(ConnectorList.Row row) {

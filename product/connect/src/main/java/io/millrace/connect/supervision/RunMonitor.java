@@ -3,6 +3,7 @@ package io.millrace.connect.supervision;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.millrace.connect.relay.WorkerCalls;
+import io.millrace.protocol.connector.ConnectorReport.Skipped;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.operation.RecordJson;
 import java.time.Duration;
@@ -27,9 +28,14 @@ public final class RunMonitor implements AutoCloseable {
     private static final long REPEAT_MS = 5_000;
     private static final String NOTICE_KEY = "runs";
     private static final String SOURCE_METRICS = "source-task-metrics";
+    private static final String ERROR_METRICS = "task-error-metrics";
 
-    /** @param tasks the runs that the leader has to know, by the ids of their tasks */
-    private record RunNotice(String worker, Map<String, TaskRun> tasks) {}
+    /** The keys are the ids of tasks. A task that has neither failed nor skipped a record is left out. */
+    private record RunNotice(String worker, Map<String, TaskRun> failed, Map<String, Skipped> skipped) {
+        boolean isEmpty() {
+            return failed.isEmpty() && skipped.isEmpty();
+        }
+    }
 
     private final Metrics metrics;
     private final String workerId;
@@ -43,13 +49,14 @@ public final class RunMonitor implements AutoCloseable {
     /** By a metric, because each run has new ones, which stay after a failure. This and the following fields belong to the timer. */
     private Map<KafkaMetric, TaskRun> runs = Map.of();
 
-    private Map<String, TaskRun> announced = Map.of();
+    private RunNotice announced;
     private long announcedMs;
 
     public RunMonitor(Metrics metrics, String workerId, WorkerCalls calls) {
         this.metrics = metrics;
         this.workerId = workerId;
         this.calls = calls;
+        this.announced = new RunNotice(workerId, Map.of(), Map.of());
     }
 
     public void start() {
@@ -60,19 +67,25 @@ public final class RunMonitor implements AutoCloseable {
         var _ = timer.scheduleWithFixedDelay(this::round, ROUND_MS, ROUND_MS, TimeUnit.MILLISECONDS);
     }
 
-    /** Empty for a run that needs no attention, and for a task that the worker could not create. */
+    /** Empty for a run that has not failed, and for a task that the worker could not create. */
     Optional<TaskRun> find(ConnectorTaskId id, String worker) {
         return Optional.ofNullable(noticesByWorker.getIfPresent(worker))
-                .map(notice -> notice.tasks().get(id.toString()));
+                .map(notice -> notice.failed().get(id.toString()));
+    }
+
+    Skipped skipped(ConnectorTaskId id, String worker) {
+        RunNotice notice = noticesByWorker.getIfPresent(worker);
+        return notice == null ? Skipped.NONE : notice.skipped().getOrDefault(id.toString(), Skipped.NONE);
     }
 
     private void round() {
         try {
             long nowMs = TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
-            Map<String, TaskRun> notable = measureAll();
-            if (!notable.equals(announced) || (!notable.isEmpty() && nowMs - announcedMs >= REPEAT_MS)) {
-                calls.announce(NOTICE_KEY, RecordJson.write(new RunNotice(workerId, notable)));
-                announced = notable;
+            RunNotice notice = measureAll();
+            boolean isRepeatDue = nowMs - announcedMs >= REPEAT_MS && !(notice.isEmpty() && announced.isEmpty());
+            if (isRepeatDue || !notice.failed().equals(announced.failed())) {
+                calls.announce(NOTICE_KEY, RecordJson.write(notice));
+                announced = notice;
                 announcedMs = nowMs;
             }
         } catch (RuntimeException e) {
@@ -82,9 +95,9 @@ public final class RunMonitor implements AutoCloseable {
         }
     }
 
-    private Map<String, TaskRun> measureAll() {
+    private RunNotice measureAll() {
         Map<KafkaMetric, TaskRun> current = new HashMap<>();
-        Map<String, TaskRun> notable = new HashMap<>();
+        var notice = new RunNotice(workerId, new HashMap<>(), new HashMap<>());
         metrics.metrics().forEach((name, status) -> {
             if (name.group().equals("connector-task-metrics") && name.name().equals("status")) {
                 Map<String, String> tags = name.tags();
@@ -92,12 +105,23 @@ public final class RunMonitor implements AutoCloseable {
                 TaskRun run = measure(status, tags);
                 current.put(status, run);
                 if (run.hasFailed()) {
-                    notable.put(id.toString(), run);
+                    notice.failed().put(id.toString(), run);
+                }
+                Skipped skipped = countSkipped(tags);
+                if (!skipped.equals(Skipped.NONE)) {
+                    notice.skipped().put(id.toString(), skipped);
                 }
             }
         });
         runs = current;
-        return notable;
+        return notice;
+    }
+
+    private Skipped countSkipped(Map<String, String> tags) {
+        return new Skipped(
+                count(ERROR_METRICS, "total-records-skipped", tags),
+                count(ERROR_METRICS, "deadletterqueue-produce-requests", tags)
+                        - count(ERROR_METRICS, "deadletterqueue-produce-failures", tags));
     }
 
     /** The size of transactions is that of the last minute, so the earlier measurement counts too. */

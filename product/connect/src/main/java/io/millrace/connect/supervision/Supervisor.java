@@ -7,6 +7,7 @@ import io.millrace.connect.relay.WorkerTopics;
 import io.millrace.protocol.connector.ConnectorReport;
 import io.millrace.protocol.connector.ConnectorReport.Connector;
 import io.millrace.protocol.connector.ConnectorReport.Part;
+import io.millrace.protocol.connector.ConnectorReport.Skipped;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.system.UntrustedText;
@@ -156,6 +157,7 @@ public final class Supervisor implements AutoCloseable {
                         each.config(),
                         each.parts().toList(),
                         each.lag(),
+                        each.skipped(),
                         ConnectorVerdict.of(each, 0).state()))
                 .toList();
         boolean isDue = !leads || !summary.equals(reported) || nowMs - reportedMs >= REPORT_MS;
@@ -200,6 +202,7 @@ public final class Supervisor implements AutoCloseable {
                 tasks,
                 group,
                 progress.lag(),
+                skipped(name, tasks),
                 known.history().at(nowMs));
     }
 
@@ -218,6 +221,12 @@ public final class Supervisor implements AutoCloseable {
         return changed;
     }
 
+    private Skipped skipped(String connector, List<Part> tasks) {
+        return tasks.stream()
+                .map(task -> runs.skipped(new ConnectorTaskId(connector, task.id()), task.worker()))
+                .reduce(Skipped.NONE, Skipped::plus);
+    }
+
     private List<ConnectorHistory.Repeatable> repeatableFailures(String connector, List<Part> tasks) {
         return tasks.stream()
                 .filter(Part::hasFailed)
@@ -231,9 +240,7 @@ public final class Supervisor implements AutoCloseable {
         String trace = Optional.ofNullable(herder.statusBackingStore().get(id))
                 .map(AbstractStatus::trace)
                 .orElse("");
-        return runs.find(id, task.worker())
-                .filter(TaskRun::hasFailed)
-                .map(run -> TaskFailure.of(task.id(), run, task.error(), trace));
+        return runs.find(id, task.worker()).map(run -> TaskFailure.of(task.id(), run, task.error(), trace));
     }
 
     private Part part(int id, @Nullable AbstractStatus<?> status, Followed connector, long nowMs) {

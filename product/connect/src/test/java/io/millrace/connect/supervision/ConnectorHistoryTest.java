@@ -38,6 +38,7 @@ class ConnectorHistoryTest {
                         all.subList(1, all.size()),
                         "g",
                         0,
+                        ConnectorReport.Skipped.NONE,
                         history.at(seconds * 1000)),
                 reportAgeMs);
     }

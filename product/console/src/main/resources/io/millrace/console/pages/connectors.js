@@ -11,6 +11,10 @@ import { report } from './table.js';
 /** @param {ConnectorRow} row */
 const lastError = ({ connector: { history } }) => history.lastError && h('p', { class: 'note wrap' }, `Last error, ${duration(history.failedMs)} ago: ${history.lastError}`);
 
+/** @param {ConnectorRow} row */
+const skippedRecords = ({ connector: { skipped } }) => skipped.records + skipped.deadLetters > 0
+  && h('p', { class: 'note wrap' }, `Skipped records: ${number(skipped.records)}. Dead letters: ${number(skipped.deadLetters)}.`);
+
 /** @param {ConnectorRow} row @param {'Pause' | 'Resume' | 'Restart'} label @param {PlainChange} change @param {string} effect */
 const control = (row, label, change, effect) => button(label, () => ask(`${label} connector ${row.connector.name}`, h('p', {}, effect), label,
   () => post(change, { workers: row.workers, name: row.connector.name })), 'small');
@@ -35,7 +39,7 @@ export function connectors(page) {
         problem({ level: 'error', title: `${connector.name}: ${verdict.problem}`, action: verdict.action })),
       card('', report(found, {
         Connector: row => [h('a', { href: flowAddress(boxId(row)), title: 'Show its flow' }, name(row.connector.name)), hasSeveralGroups && ` (${row.workers})`,
-          !row.verdict.problem && lastError(row)],
+          !row.verdict.problem && lastError(row), skippedRecords(row)],
         Type: row => row.connector.type,
         State: ({ verdict }) => tag(verdict.state, verdict.problem ? 'error' : verdict.state === 'running' ? '' : 'warning'),
         '#Tasks': row => `${row.runningTasks} of ${row.connector.tasks.length}`,

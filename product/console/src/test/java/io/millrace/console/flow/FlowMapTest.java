@@ -12,6 +12,7 @@ import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorReport.Connector;
 import io.millrace.protocol.connector.ConnectorReport.History;
 import io.millrace.protocol.connector.ConnectorReport.Part;
+import io.millrace.protocol.connector.ConnectorReport.Skipped;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import java.util.List;
 import java.util.Map;
@@ -39,8 +40,8 @@ class FlowMapTest {
 
     private Connector connector(String name, String type, String group, Map<String, String> config) {
         var part = new Part(0, "RUNNING", "worker", true, "");
-        var connector =
-                new Connector(name, type, config, part, List.of(part), group, 0, new History(0, 0, 0, 0, 0, "", ""));
+        var connector = new Connector(
+                name, type, config, part, List.of(part), group, 0, Skipped.NONE, new History(0, 0, 0, 0, 0, "", ""));
         graph.addConnector(ConnectorList.Row.of("workers", connector, new ConnectorVerdict("running", "", "")));
         return connector;
     }

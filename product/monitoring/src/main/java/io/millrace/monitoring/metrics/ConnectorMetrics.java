@@ -5,6 +5,7 @@ import io.millrace.protocol.connector.ConnectorList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
 
 /** The states of the connectors. Only the broker that leads the topic with their reports exports them. */
 final class ConnectorMetrics implements MetricsSource {
@@ -45,8 +46,21 @@ final class ConnectorMetrics implements MetricsSource {
         metrics.gauge(
                 "millrace_connector_problem",
                 "1 if a connector has failed, retries, has no tasks or no worker, or is stalled.");
+        sample(metrics, rows, row -> row.verdict().hasProblem() ? 1 : 0);
+        metrics.gauge(
+                "millrace_connector_skipped_records",
+                "Records that the tasks of a connector have skipped after errors, since they started.");
+        sample(metrics, rows, row -> row.connector().skipped().records());
+        metrics.gauge(
+                "millrace_connector_dead_letters",
+                "Dead letters that the tasks of a sink have written since they started.");
+        sample(metrics, rows, row -> row.connector().skipped().deadLetters());
+    }
+
+    private static void sample(
+            MetricFamilies metrics, List<ConnectorList.Row> rows, ToLongFunction<ConnectorList.Row> number) {
         rows.forEach(row -> metrics.sample(
-                row.verdict().hasProblem() ? 1 : 0,
+                number.applyAsLong(row),
                 "workers",
                 row.workers(),
                 "connector",

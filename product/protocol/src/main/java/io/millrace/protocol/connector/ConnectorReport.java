@@ -37,6 +37,7 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
             List<Part> tasks,
             String consumerGroup,
             long lag,
+            Skipped skipped,
             History history) {
         public Stream<Part> parts() {
             return Stream.concat(Stream.of(instance), tasks.stream());
@@ -65,6 +66,20 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
         /** Whether a user has paused or stopped it. */
         public boolean rests() {
             return state.equals("PAUSED") || state.equals("STOPPED");
+        }
+    }
+
+    /**
+     * Counts what {@code errors.tolerance=all} has kept from the target since the tasks were last started.
+     *
+     * @param records those that a converter or a transformation has failed on
+     * @param deadLetters those that a sink has written to its topic for dead letters, also because its target has refused them
+     */
+    public record Skipped(long records, long deadLetters) {
+        public static final Skipped NONE = new Skipped(0, 0);
+
+        public Skipped plus(Skipped other) {
+            return new Skipped(records + other.records, deadLetters + other.deadLetters);
         }
     }
 

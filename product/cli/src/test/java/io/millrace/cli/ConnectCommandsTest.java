@@ -377,7 +377,8 @@ class ConnectCommandsTest {
         root.run("topic create lossy");
         root.run("connector create " + sink("lossy", "value.converter", "org.apache.kafka.connect.json.JsonConverter")
                 + " --set errors.tolerance=all --set errors.deadletterqueue.topic.name=lossy.dead"
-                + " --set errors.deadletterqueue.topic.replication.factor=1");
+                + " --set errors.deadletterqueue.topic.replication.factor=1"
+                + " --set consumer.override.group.protocol=consumer"); // it refuses a session timeout
         produce("lossy", "no JSON", "nor this");
 
         eventually(() -> assertThat(root.run("connector list"))
@@ -395,12 +396,8 @@ class ConnectCommandsTest {
         Path out = target("kept");
         root.run("topic create kept");
         String url = "jdbc:x://db/shop?password=in-the-url&ssl=true";
-        var created = rest(
-                1,
-                "root",
-                "POST /connectors",
-                Files.readString(
-                        Path.of(sink("kept", "pin", PIN, "url", url, "consumer.override.group.protocol", "consumer"))));
+        var created =
+                rest(1, "root", "POST /connectors", Files.readString(Path.of(sink("kept", "pin", PIN, "url", url))));
         assertThat(created.statusCode()).as(created.body()).isEqualTo(201);
         assertThat(created.body()).contains("password=[hidden]&ssl=true").doesNotContain(PIN, "in-the-url");
         assertThat(AUDIT)

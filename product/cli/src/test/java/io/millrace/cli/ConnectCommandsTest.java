@@ -45,7 +45,10 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.security.scram.ScramLoginModule;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -289,6 +292,104 @@ class ConnectCommandsTest {
         assertThat(root.run(ExitCode.NOT_FOUND, "connector restart flaky")).contains("does not exist");
     }
 
+    @Test
+    void leavesASinkFailedThatFailsAgainAtTheSameRecord() throws Exception {
+        Path out = target("poison");
+        root.run("topic create poison --partitions 1");
+        assertThat(root.run(ExitCode.USAGE, "connector create " + sink("poison", "millrace.auto.restart", "no")))
+                .contains("millrace.auto.restart must be true or false");
+        root.run("connector create " + sink("poison"));
+        produce("poison", "good", "bad");
+
+        eventually(() -> assertThat(describe("poison").path("nextStep").asText())
+                .contains("do not restart it, because task 0 has failed again"));
+        assertThat(Files.readAllLines(out))
+                .hasSizeBetween(1, describe("poison").path("restarts").asInt() + 1);
+        root.run("connector delete poison");
+    }
+
+    /** The stored status is from a worker of a group that the brokers have deleted since, so it has a higher generation. */
+    @Test
+    void restartsATaskThatFailsAtItsStartAfterTheGenerationsHaveBegunAgain() throws Exception {
+        Path needed = files.resolve("needed");
+        root.run("topic create late");
+        Map<String, Object> client = Map.of("bootstrap.servers", address("PLAINTEXT"));
+        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            String status = "{\"state\":\"UNASSIGNED\",\"worker_id\":\"gone:8083\",\"generation\":1000}";
+            producer.send(new ProducerRecord<>("__millrace_connect_status", "status-task-late-0", status))
+                    .get();
+        }
+
+        assertThat(root.run(ExitCode.FAILED, "connector create " + sink("late", "needs", needed.toString())))
+                .contains("(failed): Cannot start without");
+        Files.createFile(needed);
+        eventually(
+                () -> assertThat(describe("late").path("runningTasks").asInt()).isEqualTo(1));
+        root.run("connector delete late");
+    }
+
+    @Test
+    void runsASourceAsAUserOfItsOwnWithTheAclsThatTheRefusalNames() throws Exception {
+        root.run("topic create own");
+        Path input = Files.writeString(files.resolve("own.txt"), "by ann");
+        String login = ScramLoginModule.class.getName() + " required username=\"ann\" password=\"ann-password\";";
+        String create = "connector create "
+                + sink(
+                        "own",
+                        "connector.class",
+                        "FileSource",
+                        "file",
+                        input.toString(),
+                        "producer.override.sasl.jaas.config",
+                        login);
+        assertThat(root.run(ExitCode.USAGE, create)).contains("offsets.storage.topic", "'millrace-connect-own-*'");
+
+        root.run("acl add --user ann --all --transactional-id millrace-connect-own-*");
+        root.run(create + " --set offsets.storage.topic=own.offsets");
+
+        eventually(() -> assertThat(root.run("consume own --until-end -X isolation.level=read_committed"))
+                .contains("by ann"));
+        root.run("connector delete own");
+    }
+
+    @Test
+    void stopsASinkAndRepeatsItsTopicAfterAReset() throws Exception {
+        Path out = target("again");
+        root.run("topic create again --partitions 1");
+        root.run("connector create " + sink("again"));
+        produce("again", "a");
+        eventually(() -> assertThat(root.run("connector offsets --json again"))
+                .contains("\"kafka_topic\":\"again\"", "\"offset\":{\"kafka_offset\":1}"));
+        assertThat(ann.run(ExitCode.FAILED, "connector offsets again")).contains("DESCRIBE_CONFIGS");
+        assertThat(root.run(ExitCode.FAILED, "connector reset again")).contains("millrace connector stop again");
+
+        assertThat(root.run("connector stop again")).contains("is stopped");
+        root.run("connector reset again");
+        assertThat(root.run("connector offsets again")).contains("no committed offsets");
+        root.run("connector resume again");
+
+        eventually(() -> assertThat(out).content().hasLineCount(2));
+        root.run("connector delete again");
+    }
+
+    @Test
+    void countsTheSkippedRecordsAndDeadLettersOfASink() throws Exception {
+        root.run("topic create lossy");
+        root.run("connector create " + sink("lossy", "value.converter", "org.apache.kafka.connect.json.JsonConverter")
+                + " --set errors.tolerance=all --set errors.deadletterqueue.topic.name=lossy.dead"
+                + " --set errors.deadletterqueue.topic.replication.factor=1"
+                + " --set consumer.override.group.protocol=consumer"); // it refuses a session timeout
+        produce("lossy", "no JSON", "nor this");
+
+        eventually(() -> assertThat(root.run("connector list"))
+                .containsPattern("lossy +sink +running .*Skipped records: 2\\. Dead letters: 2\\."));
+        assertThat(describe("lossy").path("skippedRecords").asLong()).isEqualTo(2);
+        assertThat(get(broker.consoleAddress().join(), "/api/connectors")).contains("\"deadLetters\":2");
+        eventually(() -> assertThat(get(broker.metricsAddress(), "/metrics"))
+                .contains("millrace_connector_dead_letters{connector=\"lossy\",workers=\"millrace-connect\"} 2.0"));
+        root.run("connector delete lossy");
+    }
+
     /** The second worker is not the leader, so its requests travel through the cluster. */
     @Test
     void keepsAHiddenPasswordThatIsWrittenBack() throws Exception {
@@ -390,6 +491,23 @@ class ConnectCommandsTest {
     }
 
     @Test
+    void changesTheLevelOfALoggerOnOneWorkerOrOnAll() throws Exception {
+        assertThat(rest(0, "root", "PUT /admin/loggers/shop", "{\"level\":\"DEBUG\"}")
+                        .body())
+                .isEqualTo("[\"shop\"]");
+        assertThat(rest(0, "root", "GET /admin/loggers/shop", "").body()).contains("\"level\":\"DEBUG\"");
+        assertThat(rest(0, "root", "PUT /admin/loggers/shop", "{\"level\":\"LOUD\"}")
+                        .body())
+                .contains("400", "LOUD");
+
+        assertThat(rest(1, "root", "PUT /admin/loggers/shop?scope=cluster", "{\"level\":\"TRACE\"}")
+                        .statusCode())
+                .isEqualTo(204);
+        eventually(() ->
+                assertThat(LoggerFactory.getLogger("shop").isTraceEnabled()).isTrue());
+    }
+
+    @Test
     void acceptsTheTokensThatTheClusterAccepts() throws Exception {
         long expiryMs = System.currentTimeMillis() + 600_000;
         String valid = "Bearer " + TokenLogins.token("ann", expiryMs, List.of());
@@ -419,6 +537,10 @@ class ConnectCommandsTest {
         assertThat(root.run(ExitCode.USAGE, "connector create --set commits=maybe " + sink("bad")))
                 .contains("commits")
                 .doesNotContain("endpoint");
+        assertThat(root.run(
+                        ExitCode.USAGE,
+                        "connector create " + sink("bad", "connector.class", "FileSource", "errors.tolerance", "all")))
+                .contains("errors.tolerance=all cannot skip");
         Path broken = Files.writeString(files.resolve("broken.json"), "{\"pin\": " + PIN + '}');
         assertThat(root.run(ExitCode.USAGE, "connector create " + broken))
                 .contains("not valid JSON in line 1")

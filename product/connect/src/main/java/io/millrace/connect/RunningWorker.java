@@ -5,6 +5,8 @@ import io.millrace.connect.guard.ClusterLogins;
 import io.millrace.connect.guard.ConnectorSecrets;
 import io.millrace.connect.guard.GuardedRestServer;
 import io.millrace.connect.guard.SecretFilter;
+import io.millrace.connect.herder.HerderAssembly;
+import io.millrace.connect.herder.LogLevels;
 import io.millrace.connect.plugin.PluginDirectory;
 import io.millrace.connect.query.QueryHost;
 import io.millrace.connect.relay.LocalApi;
@@ -12,6 +14,7 @@ import io.millrace.connect.relay.RelayedRestClient;
 import io.millrace.connect.relay.WorkerCalls;
 import io.millrace.connect.relay.WorkerTopics;
 import io.millrace.connect.supervision.GroupObservations;
+import io.millrace.connect.supervision.RunMonitor;
 import io.millrace.connect.supervision.SourceMonitor;
 import io.millrace.connect.supervision.Supervisor;
 import io.millrace.http.ProxySettings;
@@ -32,14 +35,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.apache.kafka.common.utils.Utils;
-import org.apache.kafka.connect.cli.ConnectDistributed;
-import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.runtime.Herder;
-import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
 import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.apache.kafka.connect.runtime.rest.RestClient;
-import org.apache.kafka.connect.runtime.rest.RestServer;
 
 /** A started worker. */
 public final class RunningWorker implements AutoCloseable {
@@ -55,18 +54,8 @@ public final class RunningWorker implements AutoCloseable {
      */
     public record WorkerHost(
             Function<String, Map<String, String>> tokenLogin,
-            Function<Consumer<Throwable>, AutoCloseable> retriedPolls) {}
-
-    /** Gives access to the factory of the herder, which takes the client for requests to other workers. */
-    private static final class Herders extends ConnectDistributed {
-        Herder create(DistributedConfig config, String id, Plugins plugins, RestServer server, RestClient client) {
-            var policy = plugins.newPlugin(
-                    config.getString(WorkerConfig.CONNECTOR_CLIENT_POLICY_CLASS_CONFIG),
-                    config,
-                    ConnectorClientConfigOverridePolicy.class);
-            return createHerder(config, id, plugins, policy, server, client);
-        }
-    }
+            Function<Consumer<Throwable>, AutoCloseable> retriedPolls,
+            LogLevels levels) {}
 
     /**
      * Returns when the worker has joined its group.
@@ -83,7 +72,7 @@ public final class RunningWorker implements AutoCloseable {
             group = config.groupId();
             Map<String, Object> connection = WorkerSettings.connection(config.originals());
             queries.withConnection(connection).install();
-            id = start(settings, config, plugins, connection, host);
+            id = start(settings.withValues(config.originals()), config, plugins, connection, host);
         } catch (RuntimeException | InterruptedException e) {
             close();
             throw e;
@@ -107,15 +96,18 @@ public final class RunningWorker implements AutoCloseable {
         server.initializeServer();
         URI url = server.advertisedUrl();
         String workerId = WorkerCalls.workerId(url);
-        Herder herder = new Herders().create(config, workerId, plugins, server, client);
+        Herder herder = new HerderAssembly(config, plugins, settings.hasDefaultTransactions(), host.levels())
+                .create(workerId, url, client);
         var secrets = add(new ConnectorSecrets(herder, config));
         var secretFilter = new SecretFilter(herder, secrets);
 
         add(calls);
         var sources = new SourceMonitor(herder, workerId, secrets, calls);
         add(host.retriedPolls().apply(sources::pollFailed));
+        var runs = new RunMonitor(herder.connectMetrics().metrics(), workerId, calls);
+        var monitors = new Supervisor.TaskMonitors(sources, runs);
         var supervisor = new Supervisor(
-                herder, config, url, new GroupObservations(admin, config.groupId()), sources, secrets, topics);
+                herder, config, url, new GroupObservations(admin, config.groupId()), monitors, secrets, topics);
         var api = new LocalApi(herder, config, client, secretFilter);
         calls.serve(workerId, call -> {
             WorkerCall.Reply reply = api.answer(call);
@@ -132,6 +124,7 @@ public final class RunningWorker implements AutoCloseable {
         server.open(herder, List.of(new AccessFilter(guard, logins, settings.signsInternalRequests()), secretFilter));
         awaitGroup(herder);
         add(sources).start();
+        add(runs).start();
         add(supervisor).start();
         return workerId;
     }

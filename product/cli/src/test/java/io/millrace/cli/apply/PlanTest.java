@@ -355,6 +355,32 @@ class PlanTest {
     }
 
     @Test
+    void comparesLoginsThatAreMadeOfReferences() {
+        String file = "connectors: {c: {config: {connector.class: C, sasl.jaas.config: '%s', password: '${env:A}x'}}}";
+        String login = "M required username=\"ann\" password=\"${env:ONE}\";";
+        ModelCluster cluster = ModelCluster.of(file.formatted(login));
+
+        assertThat(cluster.plan(file.formatted(login), false).changes()).isEmpty();
+        assertThat(cluster.plan(file.formatted("[hidden]"), false))
+                .isEqualTo(cluster.plan(file.formatted(login), false));
+        assertThat(texts(cluster.plan(file.formatted(login.replace("ann", "bob")), false)
+                        .changes()))
+                .containsExactly("alter connector c: sasl.jaas.config");
+    }
+
+    @Test
+    void warnsOfAnUnchangedConnectorThatDoesNotWork() {
+        String file = "connectors: {c: {config: {connector.class: %s}}}";
+        ModelCluster cluster = ModelCluster.of(file.formatted("C"));
+        cluster.connectorProblems.put("c", "(failed): No trust store.");
+
+        assertThat(cluster.plan(file.formatted("C"), false).warnings())
+                .containsExactly(
+                        "f.yaml:1: connector c: It matches the file, but does not work (failed): No trust store.");
+        assertThat(cluster.plan(file.formatted("D"), false).warnings()).isEmpty();
+    }
+
+    @Test
     void refusesOnlyTheSectionsThatTheClusterLacks() {
         var cluster = new ModelCluster();
         cluster.unsupported.put(Section.USER_GROUPS, "No groups.");

@@ -90,7 +90,7 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
             return value;
         }
         String before = stored.get(key);
-        if (before == null || !mask.hide(key, before).equals(value)) {
+        if (before == null || !mask.standsFor(key, value, before)) {
             throw new ConnectRestException(
                     400,
                     key + " contains " + SecretMask.HIDDEN
@@ -119,6 +119,11 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
             throw new ConnectRestException(
                     400,
                     ConnectorVerdict.STALL_KEY + " must be a number of milliseconds, but it is '" + stallTime + "'");
+        }
+        String restart = config.get(ConnectorVerdict.RESTART_KEY);
+        if (restart != null && !restart.strip().matches("(?i)true|false")) {
+            throw new ConnectRestException(
+                    400, ConnectorVerdict.RESTART_KEY + " must be true or false, but it is '" + restart + "'");
         }
     }
 
@@ -171,7 +176,6 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
         }
     }
 
-    /** A connector can copy a secret to another key in the configuration of its tasks. */
     private static void hide(JsonNode node, boolean isConfig, SecretMask mask) {
         if (node.isArray()) {
             node.forEach(item -> hide(item, false, mask));
@@ -182,8 +186,8 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
             if (!field.getValue().isTextual()) {
                 hide(field.getValue(), key.equals("config"), mask);
             } else if (isConfig) {
-                String hidden = mask.hide(key, field.getValue().asText());
-                field.setValue(TextNode.valueOf(isOfTask ? mask.scrub(hidden) : hidden));
+                String value = field.getValue().asText();
+                field.setValue(TextNode.valueOf(isOfTask ? mask.hideInTask(key, value) : mask.hide(key, value)));
             } else if (key.equals("trace") || key.equals("message")) {
                 field.setValue(TextNode.valueOf(mask.scrub(field.getValue().asText())));
             }

@@ -7,6 +7,7 @@ import io.millrace.connect.relay.WorkerTopics;
 import io.millrace.protocol.connector.ConnectorReport;
 import io.millrace.protocol.connector.ConnectorReport.Connector;
 import io.millrace.protocol.connector.ConnectorReport.Part;
+import io.millrace.protocol.connector.ConnectorReport.Skipped;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.system.UntrustedText;
@@ -16,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -35,6 +37,7 @@ import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorInfo;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.apache.kafka.connect.storage.StatusBackingStore;
+import org.apache.kafka.connect.util.ConnectorTaskId;
 import org.apache.kafka.connect.util.SinkUtils;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -47,13 +50,19 @@ public final class Supervisor implements AutoCloseable {
     private static final long REPORT_MS = 5_000;
     private static final long LAG_MS = 3_000;
 
-    private record Followed(Map<String, String> config, SecretMask mask, ConnectorHistory history) {}
+    private record Followed(
+            Map<String, String> config, SecretMask mask, ConnectorHistory history, OutdatedStatuses statuses) {}
+
+    /** The observers of tasks, on all workers. */
+    public record TaskMonitors(SourceMonitor sources, RunMonitor runs) {}
 
     private final Herder herder;
     private final WorkerConfig config;
     private final URI url;
     private final GroupObservations groups;
     private final SourceMonitor sources;
+    private final RunMonitor runs;
+    private final FailurePositions positions;
     private final ConnectorSecrets secrets;
     private final WorkerTopics topics;
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(
@@ -73,14 +82,16 @@ public final class Supervisor implements AutoCloseable {
             WorkerConfig config,
             URI url,
             GroupObservations groups,
-            SourceMonitor sources,
+            TaskMonitors monitors,
             ConnectorSecrets secrets,
             WorkerTopics topics) {
         this.herder = herder;
         this.config = config;
         this.url = url;
         this.groups = groups;
-        this.sources = sources;
+        this.sources = monitors.sources();
+        this.runs = monitors.runs();
+        this.positions = new FailurePositions(herder);
         this.secrets = secrets;
         this.topics = topics;
     }
@@ -146,6 +157,7 @@ public final class Supervisor implements AutoCloseable {
                         each.config(),
                         each.parts().toList(),
                         each.lag(),
+                        each.skipped(),
                         ConnectorVerdict.of(each, 0).state()))
                 .toList();
         boolean isDue = !leads || !summary.equals(reported) || nowMs - reportedMs >= REPORT_MS;
@@ -160,19 +172,12 @@ public final class Supervisor implements AutoCloseable {
     private Connector supervise(ConnectorInfo info, long nowMs) {
         String name = info.name();
         Map<String, String> settings = ConnectorSecrets.configOf(info);
-        Followed known = followed.get(name);
-        if (known == null || !known.config().equals(settings)) {
-            known = new Followed(
-                    settings,
-                    secrets.mask(settings),
-                    new ConnectorHistory(leads ? OptionalLong.of(nowMs) : OptionalLong.empty()));
-            followed.put(name, known);
-        }
+        Followed known = follow(name, settings, nowMs);
         SecretMask mask = known.mask();
         StatusBackingStore statuses = herder.statusBackingStore();
-        Part instance = part(0, statuses.get(name), mask);
+        Part instance = part(0, statuses.get(name), known, nowMs);
         List<Part> tasks = info.tasks().stream()
-                .map(task -> sources.refine(task, part(task.task(), statuses.get(task), mask)))
+                .map(task -> sources.refine(task, part(task.task(), statuses.get(task), known, nowMs)))
                 .toList();
         String type = SubmittedQuery.isQuery(settings)
                 ? SubmittedQuery.TYPE
@@ -183,7 +188,8 @@ public final class Supervisor implements AutoCloseable {
                 .observe(
                         nowMs,
                         Stream.concat(Stream.of(instance), tasks.stream()).toList(),
-                        progress.backlog())) {
+                        progress.backlog(),
+                        repeatableFailures(name, tasks))) {
             restart(name);
         }
         Map<String, String> shown = new TreeMap<>(settings);
@@ -196,14 +202,55 @@ public final class Supervisor implements AutoCloseable {
                 tasks,
                 group,
                 progress.lag(),
+                skipped(name, tasks),
                 known.history().at(nowMs));
     }
 
-    private Part part(int id, @Nullable AbstractStatus<?> status, SecretMask mask) {
+    /** Starts a new history for a new configuration. */
+    private Followed follow(String name, Map<String, String> settings, long nowMs) {
+        Followed known = followed.get(name);
+        if (known != null && known.config().equals(settings)) {
+            return known;
+        }
+        OutdatedStatuses statuses = known == null ? new OutdatedStatuses() : known.statuses();
+        statuses.noteChange(nowMs);
+        var history = new ConnectorHistory(
+                leads ? OptionalLong.of(nowMs) : OptionalLong.empty(), ConnectorVerdict.restartsAreOn(settings));
+        var changed = new Followed(settings, secrets.mask(settings), history, statuses);
+        followed.put(name, changed);
+        return changed;
+    }
+
+    private Skipped skipped(String connector, List<Part> tasks) {
+        return tasks.stream()
+                .map(task -> runs.skipped(new ConnectorTaskId(connector, task.id()), task.worker()))
+                .reduce(Skipped.NONE, Skipped::plus);
+    }
+
+    private List<ConnectorHistory.Repeatable> repeatableFailures(String connector, List<Part> tasks) {
+        return tasks.stream()
+                .filter(Part::hasFailed)
+                .flatMap(task -> failureOf(new ConnectorTaskId(connector, task.id()), task).stream())
+                .filter(TaskFailure::mayRepeat)
+                .map(failure -> new ConnectorHistory.Repeatable(failure, positions.find(connector, failure.run())))
+                .toList();
+    }
+
+    private Optional<TaskFailure> failureOf(ConnectorTaskId id, Part task) {
+        String trace = Optional.ofNullable(herder.statusBackingStore().get(id))
+                .map(AbstractStatus::trace)
+                .orElse("");
+        return runs.find(id, task.worker()).map(run -> TaskFailure.of(task.id(), run, task.error(), trace));
+    }
+
+    private Part part(int id, @Nullable AbstractStatus<?> status, Followed connector, long nowMs) {
         if (status == null) {
             return new Part(id, "UNASSIGNED", "", false, "");
         }
-        String error = ErrorSummary.of(mask.scrub(Objects.toString(status.trace(), "")));
+        if (connector.statuses().observe(nowMs, status)) {
+            return new Part(id, "RESTARTING", status.workerId(), groups.mayBeMember(status.workerId()), "");
+        }
+        String error = ErrorSummary.of(connector.mask().scrub(Objects.toString(status.trace(), "")));
         return new Part(id, status.state().name(), status.workerId(), groups.mayBeMember(status.workerId()), error);
     }
 

@@ -37,6 +37,7 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
             List<Part> tasks,
             String consumerGroup,
             long lag,
+            Skipped skipped,
             History history) {
         public Stream<Part> parts() {
             return Stream.concat(Stream.of(instance), tasks.stream());
@@ -69,6 +70,20 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
     }
 
     /**
+     * Counts what {@code errors.tolerance=all} has kept from the target since the tasks were last started.
+     *
+     * @param records those that a converter or a transformation has failed on
+     * @param deadLetters those that a sink has written to its topic for dead letters, also because its target has refused them
+     */
+    public record Skipped(long records, long deadLetters) {
+        public static final Skipped NONE = new Skipped(0, 0);
+
+        public Skipped plus(Skipped other) {
+            return new Skipped(records + other.records, deadLetters + other.deadLetters);
+        }
+    }
+
+    /**
      * The observations of this leader. Times end at the report.
      *
      * @param configuredMs time since the configuration was changed; {@link #UNKNOWN} if that was before this leader
@@ -76,9 +91,16 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
      * @param stalledMs the longest time for which records have waited in a partition without a commit
      * @param failedMs time since a part was last seen as failed, or {@link #UNKNOWN}
      * @param restarts automatic restarts with this configuration
+     * @param restartRefusal the reason why the workers do not restart a failed part, as a clause; empty if they do
      */
     public record History(
-            long configuredMs, long unchangedMs, long stalledMs, long failedMs, int restarts, String lastError) {}
+            long configuredMs,
+            long unchangedMs,
+            long stalledMs,
+            long failedMs,
+            int restarts,
+            String lastError,
+            String restartRefusal) {}
 
     /** Returns JSON, compressed with gzip. */
     public byte[] encode() {

@@ -94,6 +94,24 @@
               <outputDirectory>${project.build.directory}/connect-jars</outputDirectory>
             </configuration>
           </execution>
+          <execution>
+            <!-- Older plug-ins use classes that Kafka 4.4 has moved. The jars in lib come first on the class path, so only those are loaded from here. -->
+            <id>older-kafka-clients</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-clients</artifactId>
+                  <version>4.3.1</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/connect-jars</outputDirectory>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>

@@ -14,7 +14,7 @@
   <description>The worker that runs connectors and submitted queries, on Kafka Connect.</description>
 
   <properties>
-    <!-- It runs on the newer runtime with the help of AppInfoParser in this module. -->
+    <!-- It runs on the newer runtime like any older plug-in: see older-kafka-clients in the distribution. -->
     <mirror.version>4.3.1</mirror.version>
     <!-- the versions that connect-runtime uses -->
     <maven.artifact.version>3.9.16</maven.artifact.version>

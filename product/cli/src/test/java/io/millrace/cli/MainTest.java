@@ -88,6 +88,8 @@ class MainTest {
                 "context use",
                 "context list",
                 "context delete",
+                "connect plugin list",
+                "connect plugin remove",
                 "log verify");
     }
 

@@ -44,7 +44,9 @@ final class PluginAddCommand extends ResultCommand {
         var directory = new PluginDirectory(plugins.directory());
         Path place = directory.placeOf(archive);
         try {
-            List<PluginDirectory.Found> found = directory.add(archive);
+            PluginDirectory.Installed installed = directory.add(archive);
+            List<PluginDirectory.Found> found = installed.classes();
+            PluginReport.warnOfMissingClasses(installed, err());
             if (found.isEmpty()) {
                 throw CliException.failed(
                         archive + " has no connector, converter or transformation that can be loaded, so nothing was"
@@ -70,7 +72,11 @@ final class PluginAddCommand extends ResultCommand {
             }
             return ExitCode.DONE;
         } catch (FileAlreadyExistsException e) {
-            throw CliException.failed(e.getFile() + " exists. To install the plug-in again, delete it first.", e);
+            throw CliException.failed(
+                    e.getFile()
+                            + " exists. To install the plug-in again, remove it first with: millrace connect plugin remove "
+                            + place.getFileName(),
+                    e);
         } catch (AccessDeniedException e) {
             throw CliException.failed(
                     "Permission denied for " + e.getFile() + ". Use sudo, or name another directory with --plugins.",

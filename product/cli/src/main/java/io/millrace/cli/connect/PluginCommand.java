@@ -6,10 +6,11 @@ import picocli.CommandLine.Command;
 /** {@code millrace connect plugin}. */
 @Command(
         name = "plugin",
-        header = "Install plug-ins of Kafka Connect.",
-        subcommands = PluginAddCommand.class,
+        header = "Install, list and remove plug-ins of Kafka Connect.",
+        subcommands = {PluginAddCommand.class, PluginListCommand.class, PluginRemoveCommand.class},
         footer = """
-        Example:
-          millrace connect plugin add debezium-connector-postgres-plugin.tar.gz\
+        Examples:
+          millrace connect plugin add debezium-connector-postgres-plugin.tar.gz
+          millrace connect plugin list\
         """)
 final class PluginCommand extends CommandGroup {}

@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.URLClassLoader;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
@@ -25,17 +26,28 @@ import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.runtime.isolation.ClassLoaderFactory;
 import org.apache.kafka.connect.runtime.isolation.PluginDesc;
+import org.apache.kafka.connect.runtime.isolation.PluginScanner;
 import org.apache.kafka.connect.runtime.isolation.PluginSource;
 import org.apache.kafka.connect.runtime.isolation.PluginUtils;
 import org.apache.kafka.connect.runtime.isolation.ReflectionScanner;
+import org.apache.kafka.connect.runtime.isolation.ServiceLoaderScanner;
 
 /** The directory with one subdirectory of jars for each plug-in. */
 public record PluginDirectory(Path path) {
     /** Lists the classes of a plug-in for the service loader, so that a worker need not search all its jars at each start. */
     private static final String MANIFEST = "millrace-manifest.jar";
 
+    private static final String STAGED = ".adding-";
+
     /** @param type such as source, sink, converter or transformation */
     public record Found(String type, String className, String version) {}
+
+    /**
+     * An entry of this directory.
+     *
+     * @param missing the classes, methods and fields of Kafka that its jars use and a worker lacks
+     */
+    public record Installed(String name, List<Found> classes, List<String> missing) {}
 
     /** Adds this directory to the configuration of a worker. */
     public void addTo(Map<String, String> config) {
@@ -70,26 +82,77 @@ public record PluginDirectory(Path path) {
      *
      * @throws FileAlreadyExistsException if a plug-in of this name is installed
      */
-    public List<Found> add(Path source) throws IOException {
+    public Installed add(Path source) throws IOException {
         Path target = placeOf(source);
         if (Files.exists(target)) {
             throw new FileAlreadyExistsException(target.toString());
         }
         Files.createDirectories(path);
-        Path staged = Files.createDirectory(path.resolve(".adding-" + Uuid.randomUuid()));
+        Path staged = Files.createDirectory(path.resolve(STAGED + Uuid.randomUuid()));
         try {
             copyJars(source, staged);
-            List<PluginDesc<?>> plugins = scan(staged);
+            List<PluginDesc<?>> plugins = scan(staged, new ReflectionScanner());
+            Installed installed = describe(target.getFileName().toString(), staged, plugins);
             if (!plugins.isEmpty()) {
                 writeManifest(plugins, staged.resolve(MANIFEST));
                 Files.move(staged, target, StandardCopyOption.ATOMIC_MOVE);
             }
-            return plugins.stream()
-                    .map(plugin -> new Found(plugin.typeName(), plugin.className(), plugin.version()))
-                    .toList();
+            return installed;
         } finally {
             Utils.delete(staged.toFile());
         }
+    }
+
+    /** Loads the classes of all plug-ins, also of those that were copied here without {@link #add}. */
+    public List<Installed> list() throws IOException {
+        List<Installed> all = new ArrayList<>();
+        for (String name : names()) {
+            Path plugin = path.resolve(name);
+            PluginScanner scanner = wasAdded(name) ? new ServiceLoaderScanner() : new ReflectionScanner();
+            all.add(describe(name, plugin, scan(plugin, scanner)));
+        }
+        return all;
+    }
+
+    /** The sorted names of the plug-ins. */
+    public List<String> names() throws IOException {
+        if (!Files.exists(path)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(entry -> Files.isDirectory(entry) || PluginUtils.isArchive(entry))
+                    .map(entry -> entry.getFileName().toString())
+                    .filter(name -> !name.startsWith(STAGED))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    private boolean wasAdded(String name) {
+        return Files.exists(path.resolve(name).resolve(MANIFEST));
+    }
+
+    /**
+     * Deletes only what {@link #add} has installed, because a user can name any directory as that of the plug-ins.
+     *
+     * @throws NoSuchFileException if there is no plug-in of this name
+     */
+    public void remove(String name) throws IOException {
+        if (!names().contains(name)) {
+            throw new NoSuchFileException(name);
+        }
+        Path plugin = path.resolve(name);
+        if (!wasAdded(name)) {
+            throw new IOException("'plugin add' has not installed it. Delete " + plugin + " yourself");
+        }
+        Utils.delete(plugin.toFile());
+    }
+
+    private static Installed describe(String name, Path location, List<PluginDesc<?>> plugins) throws IOException {
+        List<Found> classes = plugins.stream()
+                .map(plugin -> new Found(plugin.typeName(), plugin.className(), plugin.version()))
+                .toList();
+        return new Installed(name, classes, KafkaReferences.missing(PluginUtils.pluginUrls(location)));
     }
 
     private static void copyJars(Path source, Path directory) throws IOException {
@@ -139,12 +202,12 @@ public record PluginDirectory(Path path) {
         Files.copy(content, file);
     }
 
-    private static List<PluginDesc<?>> scan(Path directory) throws IOException {
+    private static List<PluginDesc<?>> scan(Path directory, PluginScanner scanner) throws IOException {
         PluginSource source = PluginUtils.isolatedPluginSource(
                 directory, PluginDirectory.class.getClassLoader(), new ClassLoaderFactory());
         List<PluginDesc<?>> plugins = new ArrayList<>();
         try (var _ = (URLClassLoader) source.loader()) {
-            new ReflectionScanner().discoverPlugins(Set.of(source)).forEach(plugins::add);
+            scanner.discoverPlugins(Set.of(source)).forEach(plugins::add);
         }
         return plugins;
     }

@@ -1,4 +1,4 @@
-/** Installs the plug-ins of Kafka Connect. */
+/** Installs, lists and removes the plug-ins of Kafka Connect. */
 @NullMarked
 package io.millrace.connect.plugin;
 

@@ -2,7 +2,7 @@ package org.apache.kafka.common.utils;
 
 import org.jspecify.annotations.NullMarked;
 
-/** Answers the plug-ins that were built for Kafka 4.3 or older, such as MirrorMaker's. They take their version from here, and 4.4 has moved the class. */
+/** Gives MirrorMaker's connectors their version in the workers that tests run in this JVM. Its class path lacks the jar of Kafka 4.3. */
 @NullMarked
 public final class AppInfoParser {
     private AppInfoParser() {}

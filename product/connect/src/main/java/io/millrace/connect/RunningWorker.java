@@ -1,5 +1,6 @@
 package io.millrace.connect;
 
+import io.millrace.connect.converter.WorkerRegistry;
 import io.millrace.connect.guard.AccessFilter;
 import io.millrace.connect.guard.ClusterLogins;
 import io.millrace.connect.guard.ConnectorSecrets;
@@ -17,6 +18,7 @@ import io.millrace.connect.supervision.Supervisor;
 import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
 import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.migration.records.ClusterRegistry;
 import io.millrace.protocol.connector.WorkerCall;
 import java.net.InetAddress;
 import java.net.URI;
@@ -98,6 +100,7 @@ public final class RunningWorker implements AutoCloseable {
             WorkerHost host)
             throws InterruptedException {
         var admin = add(new ClusterAdmin(connection));
+        add(WorkerRegistry.install(new ClusterRegistry(admin)));
         var topics = add(new WorkerTopics(admin, connection));
         var calls = new WorkerCalls(topics);
         RestClient client = settings.isOnLoopback() ? new RelayedRestClient(config, calls) : new RestClient(config);

@@ -40,6 +40,11 @@ public final class AvroSchema implements ParsedSchema {
         return new AvroSchema(schema, AvroText.canonical(schema, definitions.importedTypes()));
     }
 
+    /** The library's schema, with its imports resolved. Callers must not change it. */
+    public Schema definition() {
+        return schema;
+    }
+
     @Override
     public SchemaType type() {
         return SchemaType.AVRO;

@@ -11,6 +11,7 @@ import com.google.protobuf.TextFormat;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaLimits;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -52,6 +53,28 @@ final class Options {
     /** The options as clients expect them in a descriptor: without the uninterpreted ones. */
     Message interpreted(Message options, String scope) throws InvalidSchemaException {
         return interpret(options, scope, new ArrayList<>());
+    }
+
+    /** The {@code params} of an option of Confluent's type {@code Meta}. Empty if there is none. */
+    Map<String, String> metaParameters(Message options, String scope) {
+        Map<String, String> params = new LinkedHashMap<>();
+        try {
+            for (Object option : interpreted(options, scope).getAllFields().values()) {
+                if (option instanceof Message meta
+                        && meta.getDescriptorForType().getFullName().equals("confluent.Meta")) {
+                    FieldDescriptor field = meta.getDescriptorForType().findFieldByName("params");
+                    for (Object entry :
+                            field != null && field.isMapField() ? (List<?>) meta.getField(field) : List.of()) {
+                        params.put(
+                                LogicalValues.field((Message) entry, 0).toString(),
+                                LogicalValues.field((Message) entry, 1).toString());
+                    }
+                }
+            }
+        } catch (InvalidSchemaException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        return params;
     }
 
     /** Each option as {@code name = value}, ordered by number. */

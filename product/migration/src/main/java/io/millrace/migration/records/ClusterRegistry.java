@@ -52,9 +52,18 @@ public final class ClusterRegistry implements RegistryTransport {
 
     /** @param retryLimit the time after which a request is not repeated */
     public ClusterRegistry(ClusterLogs cluster, Duration retryLimit) {
+        this(cluster.admin(), retryLimit);
+    }
+
+    /** @param admin stays open until the caller closes it */
+    public ClusterRegistry(ClusterAdmin admin) {
+        this(admin, RequestRetries.LIMIT);
+    }
+
+    private ClusterRegistry(ClusterAdmin admin, Duration retryLimit) {
         this(
-                () -> AdminResponses.await(cluster.admin().describeCluster().nodes()),
-                (node, request) -> exchange(cluster, node, request),
+                () -> AdminResponses.await(admin.describeCluster().nodes()),
+                (node, request) -> exchange(admin, node, request),
                 retryLimit);
     }
 
@@ -101,10 +110,9 @@ public final class ClusterRegistry implements RegistryTransport {
         return response;
     }
 
-    private static RegistryResponse exchange(ClusterLogs cluster, Node node, RegistryRequest request) {
+    private static RegistryResponse exchange(ClusterAdmin admin, Node node, RegistryRequest request) {
         var call = new RegistryCall("", request.method(), request.target(), request.body());
-        RegistryCall.Reply reply = cluster.admin()
-                .at(node)
+        RegistryCall.Reply reply = admin.at(node)
                 .find(RegistryCall.TYPE, call)
                 .orElseGet(() -> new RegistryCall.Reply(
                         RegistryErrorException.NO_REGISTRY,

@@ -1,0 +1,109 @@
+package io.millrace.connect.converter;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
+import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.formats.registry.FramedBytes;
+import io.millrace.formats.schema.SchemaJson;
+import io.millrace.formats.schema.SchemaLimits;
+import java.io.IOException;
+import java.math.BigDecimal;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.data.Decimal;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+
+/** Decodes JSON as values of a schema of Connect. An absent property gets the default, and null stays null. */
+record JsonPayloadReader(Schema schema) implements PayloadReader {
+    static final ObjectReader EXACT = SchemaJson.reader(4 * SchemaLimits.DEPTH_MAX)
+            .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
+            .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
+
+    @Override
+    public SchemaAndValue read(FramedBytes.Payload payload) throws IOException {
+        return new SchemaAndValue(schema, value(schema, EXACT.readTree(Utils.toArray(payload.bytes()))));
+    }
+
+    static @Nullable Object value(Schema schema, JsonNode json) {
+        if (json.isMissingNode() && schema.defaultValue() != null) {
+            return schema.defaultValue();
+        }
+        if (json.isMissingNode() || json.isNull()) {
+            return ConnectValues.orDefault(schema, null);
+        }
+        try {
+            return ConnectValues.toLogical(schema, present(schema, json));
+        } catch (ArithmeticException | IllegalArgumentException e) {
+            throw new DataException(SchemaJson.excerpt(json) + " does not fit its schema: " + e.getMessage(), e);
+        }
+    }
+
+    private static Object present(Schema schema, JsonNode json) {
+        return switch (schema.type()) {
+            case INT8, INT16, INT32, INT64 ->
+                ConnectValues.integer(schema.type(), number(json).longValueExact());
+            case FLOAT32 -> number(json).floatValue();
+            case FLOAT64 -> number(json).doubleValue();
+            case BOOLEAN -> expect(json, json.isBoolean(), "a boolean").booleanValue();
+            case STRING -> json.isTextual() ? json.textValue() : json.toString();
+            case BYTES ->
+                json.isNumber() && Decimal.LOGICAL_NAME.equals(schema.name())
+                        ? ConnectValues.scaled(schema, json.decimalValue())
+                        : Base64.getDecoder()
+                                .decode(expect(json, json.isTextual(), "Base64").textValue());
+            case ARRAY -> {
+                List<@Nullable Object> list = new ArrayList<>();
+                expect(json, json.isArray(), "an array").forEach(each -> list.add(value(schema.valueSchema(), each)));
+                yield list;
+            }
+            case MAP -> map(schema, expect(json, json.isContainerNode(), "a map"));
+            case STRUCT -> struct(schema, expect(json, json.isObject(), "an object"));
+        };
+    }
+
+    private static BigDecimal number(JsonNode json) {
+        return expect(json, json.isNumber(), "a number").decimalValue();
+    }
+
+    private static JsonNode expect(JsonNode json, boolean fits, String expected) {
+        if (!fits) {
+            throw new DataException(SchemaJson.excerpt(json) + " is not " + expected);
+        }
+        return json;
+    }
+
+    private static Object map(Schema schema, JsonNode json) {
+        Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
+        if (json.isObject()) {
+            json.forEachEntry((key, value) ->
+                    map.put(value(schema.keySchema(), new TextNode(key)), value(schema.valueSchema(), value)));
+        } else {
+            json.forEach(entry -> map.put(
+                    value(schema.keySchema(), entry.path("key")), value(schema.valueSchema(), entry.path("value"))));
+        }
+        return map;
+    }
+
+    private static Struct struct(Schema schema, JsonNode json) {
+        var struct = new Struct(schema);
+        for (Field field : schema.fields()) {
+            try {
+                struct.put(field, value(field.schema(), json.path(field.name())));
+            } catch (DataException e) {
+                throw ConnectValues.inField(field.name(), e);
+            }
+        }
+        return struct;
+    }
+}

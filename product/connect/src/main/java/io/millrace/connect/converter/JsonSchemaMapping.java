@@ -1,0 +1,162 @@
+package io.millrace.connect.converter;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.SchemaJson;
+import io.millrace.formats.schema.SchemaText;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.errors.DataException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Derives Connect's schema from a JSON Schema of any producer. What Connect cannot express becomes a string with the JSON text. */
+final class JsonSchemaMapping {
+    private static final Logger LOG = LoggerFactory.getLogger(JsonSchemaMapping.class);
+    private static final Schema JSON_TEXT = Schema.OPTIONAL_STRING_SCHEMA;
+
+    /** References can multiply the size of a schema. */
+    private static final int PARTS_MAX = 100_000;
+
+    private final Map<String, JsonNode> imports = new HashMap<>();
+    private final Set<JsonNode> open = Collections.newSetFromMap(new IdentityHashMap<>());
+    private int parts;
+
+    private JsonSchemaMapping() {}
+
+    static Schema of(SchemaText text) throws InvalidSchemaException {
+        var mapping = new JsonSchemaMapping();
+        for (SchemaText.Import each : text.imports()) {
+            mapping.imports.put(each.name(), SchemaJson.read(JsonPayloadReader.EXACT, each.text()));
+        }
+        JsonNode document = SchemaJson.read(JsonPayloadReader.EXACT, text.text());
+        return mapping.map(document, document, false);
+    }
+
+    private Schema map(JsonNode document, JsonNode part, boolean isOptional) {
+        if (++parts > PARTS_MAX) {
+            throw new DataException(
+                    "its schema has over " + PARTS_MAX + " parts with its references. Use ByteArrayConverter");
+        }
+        if (!part.isObject() || part.has("allOf") || !open.add(part)) {
+            return JSON_TEXT;
+        }
+        Schema schema;
+        if (part.has("$ref")) {
+            schema = referenced(document, part.path("$ref").asText(), isOptional);
+        } else if (!part.has("type") && (part.has("oneOf") || part.has("anyOf"))) {
+            List<JsonNode> others = part.path(part.has("oneOf") ? "oneOf" : "anyOf")
+                    .valueStream()
+                    .filter(choice -> !choice.path("type").asText().equals("null"))
+                    .toList();
+            boolean hasNull = others.size()
+                    < part.path(part.has("oneOf") ? "oneOf" : "anyOf").size();
+            schema = others.size() == 1 ? map(document, others.getFirst(), isOptional || hasNull) : JSON_TEXT;
+        } else {
+            schema = typed(document, part, isOptional);
+        }
+        open.remove(part);
+        return withDefault(schema, part.path("default"));
+    }
+
+    private Schema referenced(JsonNode document, String reference, boolean isOptional) {
+        String[] nameAndPointer = reference.split("#", 2);
+        JsonNode target = nameAndPointer[0].isEmpty()
+                ? document
+                : imports.getOrDefault(nameAndPointer[0], MissingNode.getInstance());
+        String pointer = nameAndPointer.length == 1 ? "" : nameAndPointer[1];
+        return pointer.isEmpty() || pointer.startsWith("/") ? map(target, target.at(pointer), isOptional) : JSON_TEXT;
+    }
+
+    private Schema typed(JsonNode document, JsonNode part, boolean isOptional) {
+        JsonNode type = part.path("type");
+        List<String> all = (type.isArray() ? type.valueStream() : Stream.of(type))
+                .map(JsonNode::asText)
+                .toList();
+        List<String> types = all.stream().filter(name -> !name.equals("null")).toList();
+        String connectType = part.path(SchemaAttributes.TYPE).asText();
+        SchemaBuilder builder = switch (types.size() == 1 ? types.getFirst() : "") {
+            case "boolean" -> SchemaBuilder.bool();
+            case "string" -> connectType.equals("bytes") ? SchemaBuilder.bytes() : SchemaBuilder.string();
+            case "integer" ->
+                connectType.isEmpty() || connectType.equals("int64")
+                        ? SchemaBuilder.int64()
+                        : SchemaBuilder.type(SchemaAttributes.smallInteger(part));
+            case "number" ->
+                switch (connectType) {
+                    case "bytes" -> SchemaBuilder.bytes();
+                    case "float32" -> SchemaBuilder.float32();
+                    default -> SchemaBuilder.float64();
+                };
+            case "array" ->
+                connectType.equals("map")
+                        ? SchemaBuilder.map(
+                                map(document, part.at("/items/properties/key"), false),
+                                map(document, part.at("/items/properties/value"), false))
+                        : SchemaBuilder.array(
+                                part.has("prefixItems") ? JSON_TEXT : map(document, part.path("items"), false));
+            case "object" ->
+                part.has("properties")
+                        ? struct(document, part)
+                        : SchemaBuilder.map(
+                                Schema.STRING_SCHEMA,
+                                part.has("patternProperties")
+                                        ? JSON_TEXT
+                                        : map(document, part.path("additionalProperties"), false));
+            default -> null;
+        };
+        return builder == null
+                ? JSON_TEXT
+                : SchemaAttributes.build(builder, attributes(part), isOptional || types.size() < all.size());
+    }
+
+    private static JsonNode attributes(JsonNode part) {
+        ObjectNode attributes = JsonNodeFactory.instance.objectNode();
+        attributes.set(SchemaAttributes.NAME, part.get("title"));
+        attributes.set(SchemaAttributes.DOC, part.get("description"));
+        attributes.set(SchemaAttributes.VERSION, part.get(SchemaAttributes.VERSION));
+        return attributes.set(SchemaAttributes.PARAMETERS, part.get(SchemaAttributes.PARAMETERS));
+    }
+
+    /** A converter writes all properties, and marks them with an index. Those of other producers may be absent unless they are required. */
+    private SchemaBuilder struct(JsonNode document, JsonNode part) {
+        List<String> required =
+                part.path("required").valueStream().map(JsonNode::asText).toList();
+        List<Map.Entry<String, JsonNode>> properties = part.path("properties")
+                .propertyStream()
+                .sorted(Comparator.comparingInt(property ->
+                        property.getValue().path(JsonPayloadWriter.INDEX).asInt(Integer.MAX_VALUE)))
+                .toList();
+        SchemaBuilder struct = SchemaBuilder.struct();
+        for (Map.Entry<String, JsonNode> property : properties) {
+            boolean mayBeAbsent =
+                    !property.getValue().has(JsonPayloadWriter.INDEX) && !required.contains(property.getKey());
+            struct.field(property.getKey(), map(document, property.getValue(), mayBeAbsent));
+        }
+        return struct;
+    }
+
+    private static Schema withDefault(Schema schema, JsonNode value) {
+        if (value.isMissingNode() || value.isNull() || !ConnectValues.canHaveDefault(schema)) {
+            return schema;
+        }
+        try {
+            return ConnectValues.withDefault(schema, JsonPayloadReader.value(schema, value));
+        } catch (DataException e) {
+            // JSON Schema allows a default that does not fit its schema.
+            LOG.warn("Ignoring a default of a JSON Schema: {}", e.getMessage());
+            return schema;
+        }
+    }
+}

@@ -1,0 +1,237 @@
+package io.millrace.connect.converter;
+
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
+import io.millrace.formats.parser.SchemaParser;
+import io.millrace.formats.registry.FramedBytes;
+import io.millrace.formats.registry.HttpRegistryTransport;
+import io.millrace.formats.registry.RecordPart;
+import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.RegistryErrorException;
+import io.millrace.formats.registry.SchemaId;
+import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.SchemaText;
+import io.millrace.formats.schema.SchemaType;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.header.internals.RecordHeaders;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.storage.Converter;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts keys or values that start with the id of a schema in a registry. It asks the registry once for each schema and subject. The
+ * thread of one task owns it.
+ */
+public abstract class RegistryConverter implements Converter {
+    private static final int CACHED_MAX = 1_000;
+
+    private record Writing(PayloadWriter writer, Optional<String> recordName) {}
+
+    private record Reading(ParsedSchema schema, PayloadReader reader) {}
+
+    private record Registered(String subject, SchemaSource source) {}
+
+    private final SchemaType type;
+    private final Cache<Schema, Writing> writings = cache();
+    private final Cache<Registered, Integer> ids = cache();
+    private final Cache<SchemaId, Reading> readings = cache();
+    private RegistryClient registry = new RegistryClient(WorkerRegistry::send);
+    private RecordPart part = RecordPart.VALUE;
+    private @Nullable ConverterSettings settings;
+    private @Nullable HttpRegistryTransport otherRegistry;
+
+    RegistryConverter(SchemaType type) {
+        this.type = type;
+    }
+
+    private static <K, V> Cache<K, V> cache() {
+        return CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .maximumSize(CACHED_MAX)
+                .build();
+    }
+
+    abstract PayloadWriter writer(Schema schema, ConverterSettings settings) throws IOException, InvalidSchemaException;
+
+    abstract PayloadReader reader(SchemaText text, ParsedSchema schema) throws InvalidSchemaException;
+
+    @Override
+    public String version() {
+        return "1";
+    }
+
+    @Override
+    public ConfigDef config() {
+        return ConverterSettings.definition();
+    }
+
+    @Override
+    public final void configure(Map<String, ?> given, boolean isKey) {
+        settings = new ConverterSettings(config(), given, isKey);
+        part = isKey ? RecordPart.KEY : RecordPart.VALUE;
+        otherRegistry = settings.openOtherRegistry();
+        if (otherRegistry != null) {
+            registry = new RegistryClient(otherRegistry);
+        }
+    }
+
+    @Override
+    public final byte @Nullable [] fromConnectData(String topic, @Nullable Schema schema, @Nullable Object value) {
+        if (value == null) {
+            return null;
+        }
+        try {
+            Writing writing = writing(schema == null ? ConnectValues.schemaOf(value) : schema);
+            PayloadWriter writer = writing.writer();
+            byte[] payload = writer.write(value);
+            int id = id(new Registered(settings().subject(topic, writing.recordName()), writer.source()));
+            return FramedBytes.withPrefix(id, writer.messageIndexes(), payload);
+        } catch (IOException | InvalidSchemaException | DataException | ClassCastException e) {
+            throw failure("write", topic, e);
+        }
+    }
+
+    private Writing writing(Schema schema) throws IOException, InvalidSchemaException {
+        Writing writing = writings.getIfPresent(schema);
+        if (writing == null) {
+            PayloadWriter writer = writer(schema, settings());
+            ParsedSchema parsed =
+                    SchemaParser.parseNew(new SchemaText(type, writer.source().text()));
+            writing = new Writing(writer, parsed.recordName(writer.messageIndexes()));
+            writings.put(schema, writing);
+        }
+        return writing;
+    }
+
+    private int id(Registered schema) {
+        Integer id = ids.getIfPresent(schema);
+        if (id == null) {
+            try {
+                id = register(schema.subject(), schema.source());
+            } catch (IOException e) {
+                throw registryFailure("the schema for subject '" + schema.subject() + "'", e);
+            }
+            ids.put(schema, id);
+        }
+        return id;
+    }
+
+    private int register(String subject, SchemaSource source) throws IOException {
+        boolean normalize = settings().getBoolean(ConverterSettings.NORMALIZE);
+        if (settings().getBoolean(ConverterSettings.AUTO_REGISTER)) {
+            return registry.register(subject, source, normalize);
+        }
+        return registry.lookUp(subject, source, normalize)
+                .orElseThrow(() -> new DataException(ConverterSettings.AUTO_REGISTER + " is false, and subject '"
+                        + subject + "' lacks the schema. Register it: " + source.text()))
+                .id();
+    }
+
+    @Override
+    public final SchemaAndValue toConnectData(String topic, byte @Nullable [] bytes) {
+        return toConnectData(topic, new RecordHeaders(), bytes);
+    }
+
+    @Override
+    public final SchemaAndValue toConnectData(String topic, @Nullable Headers headers, byte @Nullable [] bytes) {
+        if (bytes == null) {
+            return SchemaAndValue.NULL;
+        }
+        try {
+            FramedBytes framed = FramedBytes.of(ByteBuffer.wrap(bytes), headers == null ? null : part.idHeader(headers))
+                    .orElseThrow(() -> new DataException("it does not start with a schema id. Set " + part.label()
+                            + ".converter to the converter for its format, such as JsonConverter or StringConverter"));
+            Reading reading = reading(framed.id());
+            return reading.reader().read(framed.payload(reading.schema()));
+        } catch (IOException | InvalidSchemaException | SchemaMismatchException | DataException e) {
+            throw failure("read", topic, e);
+        }
+    }
+
+    private Reading reading(SchemaId id) throws InvalidSchemaException {
+        Reading reading = readings.getIfPresent(id);
+        if (reading == null) {
+            SchemaText text = fetch(id);
+            if (text.type() != type) {
+                throw new DataException(
+                        "its schema " + id + " is " + text.type().label() + ". Set " + part.label()
+                                + ".converter to the converter for that format");
+            }
+            ParsedSchema parsed = SchemaParser.parse(text);
+            reading = new Reading(parsed, reader(text, parsed));
+            readings.put(id, reading);
+        }
+        return reading;
+    }
+
+    private SchemaText fetch(SchemaId id) throws InvalidSchemaException {
+        try {
+            return registry.withImports(registry.schema(id)
+                    .orElseThrow(() -> new DataException("the registry has no schema " + id
+                            + ". If the producer uses another registry, set " + urlKey())));
+        } catch (IOException e) {
+            throw registryFailure("schema " + id, e);
+        }
+    }
+
+    private String urlKey() {
+        return part.label() + ".converter." + HttpRegistryTransport.URL;
+    }
+
+    /** The result is no DataException, because the record is not at fault. */
+    private ConnectException registryFailure(String schema, IOException cause) {
+        if (!(cause instanceof RegistryErrorException error) || isTemporary(error.status())) {
+            return new RetriableException(
+                    "Cannot ask the registry about " + schema + ": " + cause.getMessage() + ". Check that it runs"
+                            + (otherRegistry == null ? ", with: millrace doctor" : " at " + urlKey()),
+                    cause);
+        }
+        String nextStep = switch (error.status()) {
+            case 401, 403 ->
+                otherRegistry == null
+                        ? "Allow it for the worker's user with: millrace acl add --subject"
+                        : "Check " + HttpRegistryTransport.USER_INFO + ", and the permissions of that user";
+            case RegistryErrorException.INCOMPATIBLE_SCHEMA ->
+                "If its consumers can handle the change, lower the subject's level with: millrace schema compatibility";
+            default -> "Check " + urlKey() + ", and the mode of the registry";
+        };
+        return new ConnectException(
+                "The registry refuses the request about " + schema + ": " + error.getMessage() + ". " + nextStep,
+                cause);
+    }
+
+    private static boolean isTemporary(int status) {
+        return status == 408 || status == 429 || (status >= 500 && status != RegistryErrorException.NO_REGISTRY);
+    }
+
+    private DataException failure(String action, String topic, Exception cause) {
+        return new DataException(
+                "Cannot " + action + " a " + part.label() + " of topic '" + topic + "' as " + type.label() + ": "
+                        + Objects.toString(cause.getMessage(), "it ends too early"),
+                cause);
+    }
+
+    private ConverterSettings settings() {
+        return Objects.requireNonNull(settings, "the converter is not configured");
+    }
+
+    @Override
+    public final void close() {
+        if (otherRegistry != null) {
+            otherRegistry.close();
+        }
+    }
+}

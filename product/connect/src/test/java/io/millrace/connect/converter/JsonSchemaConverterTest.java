@@ -1,0 +1,126 @@
+package io.millrace.connect.converter;
+
+import static io.millrace.connect.converter.RandomConnectData.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.connect.converter.RandomConnectData.Feature;
+import io.millrace.formats.registry.FramedBytes;
+import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.schema.SchemaReference;
+import io.millrace.formats.schema.SchemaType;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.apache.kafka.common.utils.Utils;
+import org.apache.kafka.connect.data.Decimal;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.errors.DataException;
+import org.apache.kafka.connect.json.JsonConverter;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Kafka's JsonConverter judges the payloads, and the registry's validator judges the schemas. */
+class JsonSchemaConverterTest extends ConverterContract {
+    private static final ObjectReader JSON = new JsonMapper().reader(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS);
+
+    @Override
+    RegistryConverter create() {
+        return new MillraceJsonSchemaConverter();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"NUMERIC", "base64"})
+    void writesTheJsonThatKafkaWrites(String decimals) throws Exception {
+        try (var judge = new JsonConverter()) {
+            judge.configure(
+                    Map.of("schemas.enable", "false", "replace.null.with.default", "false", "decimal.format", decimals),
+                    false);
+            for (int round = 0; round < ROUNDS / 2; round++) {
+                var random = new RandomConnectData(round, Feature.DEFAULTS, Feature.ODD_NAMES);
+                Schema schema = random.struct();
+                Object value = random.present(schema);
+
+                byte[] record = Objects.requireNonNull(
+                        converter(Map.of("decimal.format", decimals)).fromConnectData("t" + round, schema, value));
+
+                assertThat(JSON.readTree(afterId(record)))
+                        .as(where(round))
+                        .isEqualTo(JSON.readTree(judge.fromConnectData("t", schema, value)));
+                assertThat(decoded(record)).as(where(round)).isNotNull();
+                assertThat(plain(read(record).value())).as(where(round)).isEqualTo(plain(value));
+            }
+        }
+    }
+
+    private byte[] framed(SchemaSource schema, String json) throws IOException {
+        return FramedBytes.withPrefix(registry.register("events", schema, false), List.of(), Utils.utf8(json));
+    }
+
+    @Test
+    void readsTheSchemasOfOtherProducers() throws IOException {
+        registry.register("address", new SchemaSource(SchemaType.JSON, """
+                {"type": "object", "properties": {"city": {"type": "string"}}, "required": ["city"]}"""), false);
+        var schema = new SchemaSource(SchemaType.JSON, """
+                {"type": "object", "required": ["id"], "definitions": {"size": {"type": "integer"}}, "properties": {
+                  "id": {"$ref": "#/definitions/size"},
+                  "absent": {"type": "string", "default": "none"},
+                  "empty": {"type": ["string", "null"], "default": "none"},
+                  "mixed": {"oneOf": [{"type": "integer"}, {"type": "array"}]},
+                  "parent": {"$ref": "#"},
+                  "address": {"$ref": "address.json"}}}
+                """, List.of(new SchemaReference("address.json", "address", 1)));
+
+        var event = (Struct) read(framed(schema, """
+                {"id": 9007199254740993, "empty": null, "mixed": [1], "parent": {"id": 2}, "address": {"city": "Oslo"}, "other": 1}""")).value();
+
+        assertThat(String.valueOf(plain(event)))
+                .isEqualTo(
+                        "{id=9007199254740993, absent=none, empty=null, mixed=[1], parent={\"id\":2}, address={city=Oslo}}");
+        assertThat(event.schema().field("id").schema()).isEqualTo(Schema.INT64_SCHEMA);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"n\": 128}",
+                "{\"n\": 1.5}",
+                "{\"n\": \"1\"}",
+                "{\"n\": null}",
+                "{\"n\": 1e999999999}",
+                "{\"n\": 1, \"d\": 1.234}",
+                "{\"n\": 1, \"d\": 1e999999999}"
+            })
+    void rejectsValuesThatItWouldHaveToChange(String json) throws IOException {
+        Schema schema = SchemaBuilder.struct()
+                .field("n", Schema.INT8_SCHEMA)
+                .field("d", Decimal.builder(2).optional().build())
+                .build();
+        byte[] record = framed(sourceOf(write("t", schema, new Struct(schema).put("n", (byte) 1))), json);
+
+        assertThatThrownBy(() -> read(record)).isInstanceOf(DataException.class).hasMessageContaining("field '");
+    }
+
+    @Test
+    void rejectsNumbersThatJsonLacks() {
+        assertThatThrownBy(() -> write("t", Schema.FLOAT64_SCHEMA, Double.NaN))
+                .hasMessageContaining("JSON has no number NaN");
+    }
+
+    @Test
+    void writesOpenObjectsOnRequest() throws IOException {
+        Schema schema = SchemaBuilder.struct().build();
+
+        byte[] record = converter(Map.of("object.additional.properties", "true"))
+                .fromConnectData("t", schema, new Struct(schema));
+
+        assertThat(sourceOf(Objects.requireNonNull(record)).text()).doesNotContain("additionalProperties");
+    }
+}

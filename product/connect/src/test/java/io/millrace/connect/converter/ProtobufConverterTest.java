@@ -1,0 +1,138 @@
+package io.millrace.connect.converter;
+
+import static io.millrace.connect.converter.RandomConnectData.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.connect.converter.RandomConnectData.Feature;
+import io.millrace.formats.parser.SchemaParser;
+import io.millrace.formats.registry.FramedBytes;
+import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.schema.SchemaType;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Date;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.Time;
+import org.apache.kafka.connect.data.Timestamp;
+import org.apache.kafka.connect.errors.DataException;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+
+/** The judges are the decoder of {@code consume --decode} and the encoder of {@code produce}, which share no mapping with the converter. */
+class ProtobufConverterTest extends ConverterContract {
+    @Override
+    RegistryConverter create() {
+        return new MillraceProtobufConverter();
+    }
+
+    @Test
+    void writesGeneratedValuesThatTheDecoderShows() throws Exception {
+        for (int round = 0; round < ROUNDS; round++) {
+            var random = new RandomConnectData(round, Feature.values());
+            Schema schema = random.struct();
+            Object value = random.present(schema);
+
+            Object shown = decoded(write("t" + round, schema, value));
+
+            assertThat(leaves(shown))
+                    .as(where(round))
+                    .containsExactlyElementsOf(leaves(schema, value).toList());
+        }
+    }
+
+    private static Stream<String> leaves(@Nullable Object decoded) {
+        return switch (decoded) {
+            case null -> Stream.empty();
+            case Map<?, ?> map -> map.values().stream().flatMap(ProtobufConverterTest::leaves);
+            case List<?> list -> list.stream().flatMap(ProtobufConverterTest::leaves);
+            default -> Stream.of(String.valueOf(plain(decoded)));
+        };
+    }
+
+    private static Stream<String> leaves(Schema schema, @Nullable Object value) {
+        return switch (value) {
+            case Struct struct ->
+                schema.fields().stream()
+                        .flatMap(field -> leaves(field.schema(), struct.getWithoutDefault(field.name())));
+            case Map<?, ?> map ->
+                map.entrySet().stream()
+                        .flatMap(entry ->
+                                Stream.concat(leaves(entry.getKey()), leaves(schema.valueSchema(), entry.getValue())));
+            case List<?> list -> list.stream().flatMap(each -> leaves(schema.valueSchema(), each));
+            case java.util.Date date ->
+                Stream.of(
+                        switch (schema.name()) {
+                            case Date.LOGICAL_NAME ->
+                                LocalDate.ofEpochDay(Date.fromLogical(schema, date))
+                                        .toString();
+                            case Time.LOGICAL_NAME ->
+                                LocalTime.ofNanoOfDay(Time.fromLogical(schema, date) * 1_000_000L)
+                                        .format(DateTimeFormatter.ISO_LOCAL_TIME);
+                            default ->
+                                Instant.ofEpochMilli(Timestamp.fromLogical(schema, date))
+                                        .toString();
+                        });
+            case null, default -> leaves(value);
+        };
+    }
+
+    private byte[] produced(String file, int message, String json) throws Exception {
+        var source = new SchemaSource(SchemaType.PROTOBUF, file);
+        byte[] payload = SchemaParser.parse(registry.withImports(source))
+                .encode(new JsonMapper().readTree(json), List.of(message));
+        return FramedBytes.withPrefix(registry.register("events", source, false), List.of(message), payload);
+    }
+
+    @Test
+    void readsTheMessagesOfOtherProducers() throws Exception {
+        String file = """
+                syntax = "proto3";
+                import "google/protobuf/wrappers.proto";
+                import "google/protobuf/timestamp.proto";
+                import "confluent/type/decimal.proto";
+                import "confluent/meta.proto";
+                enum State { NEW = 0; PAID = 1; }
+                message Other { Other next = 1; }
+                message Event {
+                  State state = 1;
+                  uint64 hash = 2;
+                  uint32 size = 3;
+                  map<int32, string> names = 4;
+                  oneof choice { string text = 5; bool flag = 6; }
+                  google.protobuf.Int32Value zero = 7;
+                  google.protobuf.Int32Value absent = 8;
+                  confluent.type.Decimal price = 9 [(confluent.field_meta) = {params: [{key: "scale", value: "2"}]}];
+                  confluent.type.Decimal ratio = 10;
+                  string unset = 11;
+                  google.protobuf.Timestamp time = 12;
+                }
+                """;
+
+        var event = (Struct) read(produced(file, 1, """
+                {"state": "PAID", "hash": 18446744073709551615, "size": 4294967295, "names": {"1": "a"}, "flag": false, "zero": 0,
+                 "price": "12.5", "ratio": "0.125", "time": "1969-12-31T23:59:59.5Z"}""")).value();
+
+        assertThat(event.get("time")).isEqualTo(Timestamp.toLogical(Timestamp.SCHEMA, -500));
+        assertThat(String.valueOf(plain(event)))
+                .startsWith(
+                        "{state=PAID, hash=18446744073709551615, size=4294967295, names={1=a}, text=null, flag=false,"
+                                + " zero=0, absent=null, price=12.50, ratio=0.125, unset=, time=");
+    }
+
+    @Test
+    void rejectsARecursiveMessage() throws Exception {
+        byte[] record = produced("syntax = \"proto3\"; message Node { Node next = 1; }", 0, "{}");
+
+        assertThatThrownBy(() -> read(record))
+                .isInstanceOf(DataException.class)
+                .hasMessageContaining("Node contains itself");
+    }
+}

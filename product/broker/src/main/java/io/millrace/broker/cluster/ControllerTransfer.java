@@ -14,7 +14,7 @@ interface ControllerTransfer {
     /** Whether this broker is the active controller. */
     boolean isController();
 
-    /** Peer ids of the other voters that are unfenced, as far as this broker knows. */
+    /** Peer ids of the other voters that are unfenced, as far as this broker knows. A controller leaves out those that it cannot reach, such as its stopped predecessor. */
     List<String> successors(ClusterImage image) throws IOException;
 
     /** Completes when the successor is the controller. */
@@ -32,6 +32,7 @@ interface ControllerTransfer {
                 return membership.members().stream()
                         .filter(QuorumMember::isVoter)
                         .map(QuorumMember::peer)
+                        .filter(peer -> !membership.isLeader() || membership.isConnected(peer))
                         .filter(peer -> image.members().values().stream()
                                 .anyMatch(broker -> broker.id() != brokerId
                                         && isPeer(broker, peer)

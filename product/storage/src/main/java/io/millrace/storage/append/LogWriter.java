@@ -293,7 +293,9 @@ public final class LogWriter {
             return;
         }
         SegmentWriter last = active.writer();
-        if (deletableEnd == appends.nextOffset() && last != null && !last.isEmpty()) {
+        boolean deletesActive =
+                deletableEnd == appends.nextOffset() || (offset == appends.nextOffset() && volume.gainsFromRoll());
+        if (deletesActive && last != null && !last.isEmpty()) {
             roll(appends.nextOffset());
         }
         List<Segment> deleted = List.of();

@@ -42,6 +42,7 @@ public final class Volume {
     private static final long MAX_DEFAULT_RESERVE_BYTES = 1 << 30;
 
     private static final long MAX_METADATA_RESERVE_BYTES = 256 << 20;
+    private static final long ROLL_BYTES = 1 << 20;
 
     /** Name of the directory that has the logs. */
     public static final String TOPICS = "topics";
@@ -329,6 +330,11 @@ public final class Volume {
     /** Whether only the last part of the reserve is free. No log may use that, because the broker stops if it cannot write its metadata. */
     public boolean isOutOfSpace() {
         return outOfSpace;
+    }
+
+    /** Whether space is short, but suffices for a new segment, so that an active one without records can be deleted. */
+    public boolean gainsFromRoll() throws IOException {
+        return shortOfSpace && disk.usableBytes(path) >= ROLL_BYTES;
     }
 
     private boolean reachesMetadataReserve(long aboveReserve) {

@@ -440,6 +440,27 @@ class DiskLogStoreTest {
     }
 
     @Test
+    void deletionOfAllRecordsFreesTheActiveSegmentIfSpaceIsShort() throws Exception {
+        Random random = new Random(1);
+        SimDisk disk = new SimDisk(() -> 0, random);
+        ManualWorkers workers = new ManualWorkers();
+        LogStoreConfig config = LogStoreConfig.of(Path.of("/data"));
+        DiskLogStore store = DiskLogStore.open(config, disk, workers, PreviousLogDirs.NONE);
+        PartitionLog log = store.open(TestStore.EVENTS, LogConfig.DEFAULTS).join();
+        append(log, new ArrayList<>());
+        workers.drain(random);
+        disk.usableBytes(Volume.reserveBytes(config, disk.totalBytes(Path.of("/data"))) - 1);
+        store.tick();
+
+        var start = log.advanceStart(1);
+        workers.drain(random);
+
+        assertThat(start).isCompletedWithValue(1L);
+        assertThat(log.sizeInBytes()).isZero();
+        store.close();
+    }
+
+    @Test
     void rejectsAppendsOfClientsInTheReserveAndAllInItsLastPart() throws Exception {
         Random random = new Random(1);
         SimDisk disk = new SimDisk(() -> 0, random);

@@ -88,14 +88,12 @@ class MainTest {
                 "context use",
                 "context list",
                 "context delete",
-                "connect plugin list",
-                "connect plugin remove",
                 "log verify");
     }
 
     @ParameterizedTest
     @MethodSource("commands")
-    @ValueSource(strings = {"export", "apply"})
+    @ValueSource(strings = {"export", "apply", "connect plugin list", "connect plugin remove"})
     void helpOfEveryCommandHasUsageAndExamplesAndFitsTheTerminal(String command) {
         assertThat(run(command + " --help")).isEqualTo(ExitCode.DONE);
 

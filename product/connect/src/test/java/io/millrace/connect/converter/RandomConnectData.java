@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
@@ -24,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 final class RandomConnectData {
     static final long SEED = Long.getLong("seed", 1);
 
+    private static final List<Schema.Type> PRIMITIVES =
+            Stream.of(Schema.Type.values()).filter(Schema.Type::isPrimitive).toList();
     private static final List<String> TEXTS = List.of("", "a", "null", "Zoë \"\\\n\0 😀", "0", "x".repeat(300));
     private static final List<String> ODD_NAMES =
             List.of("my-shop.public.Value", "order total", "9", "größe", "message");
@@ -79,7 +82,7 @@ final class RandomConnectData {
                                 : Schema.STRING_SCHEMA,
                         schema(depth + 1));
             case 7 -> struct(depth);
-            default -> SchemaBuilder.type(Schema.Type.values()[random.nextInt(9)]);
+            default -> SchemaBuilder.type(pick(PRIMITIVES));
         };
         if (builder.name() == null && builder.type().isPrimitive() && random.nextInt(4) == 0) {
             builder.name("io.debezium.Kind").version(2).parameter("length", pick(TEXTS));

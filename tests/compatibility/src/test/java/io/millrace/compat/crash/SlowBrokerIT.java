@@ -117,6 +117,27 @@ class SlowBrokerIT {
         assertThat(other.millrace("cluster", "changes").out()).contains("was demoted", "is no longer demoted");
     }
 
+    /** The first of the remaining voters starts the election, so the demoted one wins it. */
+    @Test
+    void demotedBrokerHandsTheControllerRoleToAVoterThatRuns() throws Exception {
+        int killed = controller();
+        List<Integer> others = BROKERS.stream().filter(id -> id != killed).toList();
+        StartedBroker slow = cluster.broker(others.getFirst());
+        String topic = createTopic(BROKERS);
+        try (var producer = new TimedProducer(cluster.clients(), topic, PARTITIONS)) {
+            var _ = producer.p99(0, Duration.ofSeconds(1));
+            flushes.set(others.getFirst(), Duration.ofMillis(600));
+            awaitDemoted(topic, others.getFirst());
+
+            cluster.broker(killed).kill();
+
+            await("the healthy controller")
+                    .atMost(TIMEOUT)
+                    .until(() -> cluster.broker(others.getLast()).log().contains("now the active controller"));
+            assertThat(slow.log()).doesNotContain("Transferring the controller role to " + killed + ".");
+        }
+    }
+
     @Test
     void nobodyIsDemotedIfAllDisksAreSlow() throws Exception {
         String topic = createTopic(BROKERS);

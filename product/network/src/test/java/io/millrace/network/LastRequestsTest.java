@@ -33,7 +33,6 @@ import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -119,9 +118,10 @@ class LastRequestsTest {
         assertAllAreHandled();
     }
 
-    @Test
-    void handlesThoseThatArrivedBeforeAReset() throws Exception {
-        start(PLAINTEXT, ANY, 10);
+    @ParameterizedTest
+    @ValueSource(strings = {PLAINTEXT, "TLSv1.2", "TLSv1.3"})
+    void handlesThoseThatArrivedBeforeAReset(String security) throws Exception {
+        start(security, ANY, 10);
         TestClient client = connect();
         client.socket().setSoLinger(true, 0);
 

@@ -48,6 +48,11 @@ public interface LogStore extends AutoCloseable {
     /** Replaces damage. */
     LogRepairs repairs();
 
+    /** Returns the logs whose compaction has failed, and is not tried again until their oldest records are deleted. */
+    default List<TopicIdPartition> uncleanable() {
+        return List.of();
+    }
+
     /** Returns the number of damaged ranges that were found since the start. */
     long corruptBatches();
 
@@ -69,6 +74,11 @@ public interface LogStore extends AutoCloseable {
         return false;
     }
 
+    /** Whether a log's directory has space only for the metadata, and rejects all appends. Reads no disk. */
+    default boolean isOutOfSpace(TopicIdPartition partition) {
+        return false;
+    }
+
     /**
      * Sets a listener for directories that go offline, and calls it for those that are. It runs on the thread that finds the
      * failure, and must not block.
@@ -77,6 +87,9 @@ public interface LogStore extends AutoCloseable {
 
     /** Changes the configuration of log compaction. */
     void reconfigure(CleanerConfig cleaner);
+
+    /** Reports that the configuration of a log that is not open may have changed, so that its retention is checked. */
+    default void reconfigured(TopicIdPartition closedLog) {}
 
     /** Changes {@code producer.id.expiration.ms}. */
     void expireProducersAfter(long idleMs);

@@ -18,6 +18,9 @@ public record LogFileRow(int broker, String kind, String detail) {
     /** The path of a log in the directory {@code returned}. */
     public static final String RETURNED = "returned";
 
+    /** A partition whose log cannot be compacted. */
+    public static final String UNCLEANABLE = "uncleanable";
+
     /** The search continues. There is no detail. */
     public static final String SEARCHING = "searching";
 
@@ -39,7 +42,11 @@ public record LogFileRow(int broker, String kind, String detail) {
                         String.valueOf(ErrorMapping.cause(failure).getMessage()))))
                 .completeOnTimeout(Stream.of(new LogFileRow(broker, SEARCHING, "")), WAIT_SECONDS, TimeUnit.SECONDS)
                 .join();
-        return Stream.concat(
-                lost, logs.kept().returned().stream().map(path -> new LogFileRow(broker, RETURNED, path.toString())));
+        Stream<LogFileRow> returned =
+                logs.kept().returned().stream().map(path -> new LogFileRow(broker, RETURNED, path.toString()));
+        Stream<LogFileRow> uncleanable = logs.uncleanable().stream()
+                .map(log ->
+                        new LogFileRow(broker, UNCLEANABLE, log.topicPartition().toString()));
+        return Stream.of(lost, returned, uncleanable).flatMap(rows -> rows);
     }
 }

@@ -23,7 +23,6 @@ import io.millrace.system.RestingTimer;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.utils.Utils;
@@ -86,9 +85,8 @@ final class ClusterTasks implements AutoCloseable {
         ControllerTasks tasks = new ControllerTasks(metadata, settings.controller(), System::nanoTime);
         controller = new ActiveController(brokerId, quorum.membership(), tasks, heartbeatNanos);
         demotions = new Demotions(metadata, settings.slowWaitMs(), System::nanoTime);
-        quorum.setControllerRequestHandler(request -> ControllerRequestCodec.readWorkReport(request)
-                .map(report -> CompletableFuture.completedFuture(demotions.receive(report)))
-                .orElseGet(() -> ControllerRequestCodec.handle(tasks, controller::quorum, request)));
+        quorum.setControllerRequestHandler(
+                request -> ControllerRequestCodec.handle(tasks, controller::quorum, demotions::receive, request));
         balancing = new BalanceTask(metadata, tasks, background);
         transfer = ControllerTransfer.of(brokerId, quorum.membership());
         handover = new ControllerHandover(brokerId, transfer);

@@ -81,6 +81,11 @@ public final class InternalTopicLog implements ShardLog, AutoCloseable {
         if (partition == null || error != Errors.NONE) {
             return CompletableFuture.failedFuture(new NotAppendedException(error));
         }
+        if (partition.isOutOfSpace()) {
+            // The same error from the log could mean a failed write. The shard would be reloaded, and answer no
+            // heartbeat meanwhile.
+            return CompletableFuture.failedFuture(new NotAppendedException(Errors.KAFKA_STORAGE_ERROR));
+        }
         ShardAppend append = new ShardAppend(batch, terms, TimeUnit.MILLISECONDS.toNanos(writes.timeoutMs()));
         partition.append(append);
         return append.committed;

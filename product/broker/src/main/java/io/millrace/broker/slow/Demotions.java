@@ -4,7 +4,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.SlowBrokers;
-import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.slow.DemotionPolicy;
 import io.millrace.metadata.slow.DemotionPolicy.Decision;
 import io.millrace.metadata.slow.WorkReport;
@@ -38,12 +37,11 @@ public final class Demotions {
         lastNanos = nanoTime.getAsLong();
     }
 
-    /** Takes in a report, and returns the response. */
-    public synchronized byte[] receive(WorkReport report) {
+    /** Takes in a report, and returns the version of the image if the broker is demoted in it, otherwise -1. */
+    public synchronized long receive(WorkReport report) {
         policy.add(report, nanoTime.getAsLong());
         ClusterImage image = metadata.image();
-        return ControllerRequestCodec.demotedInVersion(
-                SlowBrokers.isMarked(image, report.brokerId()) ? image.version() : -1);
+        return SlowBrokers.isMarked(image, report.brokerId()) ? image.version() : -1;
     }
 
     /** @param term in which this broker is the controller; empty if it is not */

@@ -81,6 +81,11 @@ final class DamageChecks {
                 "Check that no topic lacks them, and then delete these directories.");
         diagnosis.addForAny(
                 Level.WARNING,
+                "Logs cannot be compacted, and keep growing",
+                places(rows, LogFileRow.UNCLEANABLE),
+                "The broker's log has the reason. 'millrace cluster verify' names unreadable batches, and how to delete them.");
+        diagnosis.addForAny(
+                Level.WARNING,
                 "The search for lost files has failed",
                 places(rows, LogFileRow.FAILED),
                 "Run 'millrace cluster verify'.");

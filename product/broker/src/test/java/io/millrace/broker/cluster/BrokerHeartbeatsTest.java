@@ -49,6 +49,7 @@ class BrokerHeartbeatsTest {
                 () -> {
                     throw new IOException("There is no quorum");
                 },
+                _ -> -1,
                 request);
         heartbeats = new BrokerHeartbeats(
                 0, metadata, request -> controller.apply(request), () -> wakeUps++, INTERVAL, SESSION);

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -125,23 +126,14 @@ public final class ControllerRequestCodec {
                 .toBytes();
     }
 
-    /** Decodes the result of {@link #workReport}. Empty for the other requests, which are for {@link #handle}. */
-    public static Optional<WorkReport> readWorkReport(byte[] request) {
-        MetadataReader in = new MetadataReader(ByteBuffer.wrap(request));
-        return in.int8() == WORK_REPORT
-                ? Optional.of(new WorkReport(
-                        in.int32(),
-                        in.bool(),
-                        in.int64(),
-                        in.int64(),
-                        in.map(4 + 8, in::int32, in::int64),
-                        Set.copyOf(in.list(4, in::int32))))
-                : Optional.empty();
-    }
-
-    /** Encodes the response to a work report. */
-    public static byte[] demotedInVersion(long version) {
-        return new MetadataWriter().int64(version).toBytes();
+    private static WorkReport workReport(MetadataReader in) {
+        return new WorkReport(
+                in.int32(),
+                in.bool(),
+                in.int64(),
+                in.int64(),
+                in.map(4 + 8, in::int32, in::int64),
+                Set.copyOf(in.list(4, in::int32)));
     }
 
     public static long workReportResponse(byte[] bytes) {
@@ -172,9 +164,13 @@ public final class ControllerRequestCodec {
      * Processes a request on the active controller.
      *
      * @param quorum describes the current metadata quorum
+     * @param workReports takes in a report, and returns the version of the image in which its broker is demoted, or -1
      */
     public static CompletableFuture<byte[]> handle(
-            ControllerTasks controller, Callable<QuorumState> quorum, byte[] request) {
+            ControllerTasks controller,
+            Callable<QuorumState> quorum,
+            ToLongFunction<WorkReport> workReports,
+            byte[] request) {
         MetadataReader in = new MetadataReader(ByteBuffer.wrap(request));
         int type = in.int8();
         return switch (type) {
@@ -193,6 +189,10 @@ public final class ControllerRequestCodec {
                                 state -> encode(controller.reportClock(brokerId, timeMs, isConfirmed, state.voters())));
             }
             case LOAD_REPORT -> CompletableFuture.completedFuture(encode(controller.report(LoadReportFields.read(in))));
+            case WORK_REPORT ->
+                CompletableFuture.completedFuture(new MetadataWriter()
+                        .int64(workReports.applyAsLong(workReport(in)))
+                        .toBytes());
             default ->
                 CompletableFuture.failedFuture(new MetadataFormatException(
                         "Controller request " + type + " is not supported: a broker with a newer Millrace sent it"));

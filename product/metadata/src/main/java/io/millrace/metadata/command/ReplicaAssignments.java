@@ -4,6 +4,8 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -29,12 +31,14 @@ final class ReplicaAssignments {
                     "Cannot create " + assignment.size() + " partitions at once: the limit is "
                             + MAX_PARTITIONS_PER_COMMAND);
         }
+        Comparator<Integer> leaderPreference = ElectionSettings.of(image, "").leaderPreference();
         return existing.plusAll(assignment.stream()
-                .map(replicas -> newPartition(image, replicas, replicationFactor))
+                .map(replicas -> newPartition(image, replicas, replicationFactor, leaderPreference))
                 .toList());
     }
 
-    private static PartitionImage newPartition(ClusterImage image, List<Integer> replicas, int replicationFactor) {
+    private static PartitionImage newPartition(
+            ClusterImage image, List<Integer> replicas, int replicationFactor, Comparator<Integer> leaderPreference) {
         requireValid(image, replicas);
         if (replicas.size() != replicationFactor) {
             throw invalid("The manual partition assignment includes a partition with " + replicas.size()
@@ -48,10 +52,7 @@ final class ReplicaAssignments {
             throw invalid("All brokers specified in the manual partition assignment " + replicas
                     + " are fenced or in controlled shutdown.");
         }
-        int leader = active.stream()
-                .sorted(ElectionSettings.of(image, "").leaderPreference())
-                .findFirst()
-                .orElseThrow();
+        int leader = Collections.min(active, leaderPreference);
         return new PartitionImage(replicas, active, leader, 0, 0);
     }
 

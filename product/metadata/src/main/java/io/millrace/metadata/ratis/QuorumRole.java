@@ -265,8 +265,12 @@ final class QuorumRole implements Closeable {
 
     private void beginChangeIfDue(RoleEvent event) {
         if (step(event).contains(new BeginChange())) {
-            changes.execute(this::change);
+            beginChange();
         }
+    }
+
+    private void beginChange() {
+        changes.execute(this::change);
     }
 
     private synchronized void change() {
@@ -283,7 +287,7 @@ final class QuorumRole implements Closeable {
     private void execute(List<RoleEffect> effects) throws IOException {
         for (RoleEffect effect : effects) {
             switch (effect) {
-                case BeginChange _ -> changes.execute(this::change);
+                case BeginChange _ -> beginChange();
                 case StartRatis(boolean mayListen) -> startRaft(mayListen);
                 case StopRatis _ -> stopRaft();
                 case ChangeTimeouts _ -> changeTimeouts();

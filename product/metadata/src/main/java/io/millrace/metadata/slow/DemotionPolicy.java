@@ -91,12 +91,13 @@ public final class DemotionPolicy {
         Map<Integer, WorkReport> current = new HashMap<>();
         reports.forEach((id, received) -> current.put(id, received.report));
         var comparison = new WaitComparison(current);
-        Optional<Decision> demotion = demotion(image, comparison, minWaitMs, nowNanos);
-        return returning(image, comparison, minWaitMs, nowNanos).or(() -> demotion);
+        Set<Integer> demoted = SlowBrokers.brokers(image);
+        Optional<Decision> demotion = demotion(image, demoted, comparison, minWaitMs, nowNanos);
+        return returning(image, marks, demoted, comparison, minWaitMs, nowNanos).or(() -> demotion);
     }
 
-    private Optional<Decision> demotion(ClusterImage image, WaitComparison comparison, long minWaitMs, long nowNanos) {
-        Set<Integer> demoted = SlowBrokers.brokers(image);
+    private Optional<Decision> demotion(
+            ClusterImage image, Set<Integer> demoted, WaitComparison comparison, long minWaitMs, long nowNanos) {
         Optional<Outlier> worst = image.brokers().values().stream()
                 .filter(broker -> demoted.stream().allMatch(id -> isOtherBrokerOfRack(broker, image, id)))
                 .flatMap(broker ->
@@ -131,11 +132,16 @@ public final class DemotionPolicy {
                 : Math.min(RETURN_MAX.toMillis(), BACK_OFF * last.mark.returnAfterMs());
     }
 
-    private Optional<Decision> returning(ClusterImage image, WaitComparison comparison, long minWaitMs, long nowNanos) {
-        Set<Integer> demoted = SlowBrokers.brokers(image);
+    private Optional<Decision> returning(
+            ClusterImage image,
+            List<Mark> marks,
+            Set<Integer> demoted,
+            WaitComparison comparison,
+            long minWaitMs,
+            long nowNanos) {
         keepsUpSince.keySet().retainAll(demoted);
         Optional<Decision> decision = Optional.empty();
-        for (Mark mark : SlowBrokers.marks(image)) {
+        for (Mark mark : marks) {
             int id = mark.brokerId();
             if (comparison
                     .judge(id, new Limit(minWaitMs - minWaitMs / 4, RETURN_FACTOR), demoted)

@@ -177,7 +177,7 @@ class ControllerTasksTest {
 
     private HeartbeatResponse send(byte[] heartbeat) {
         return ControllerRequestCodec.heartbeatResponse(
-                ControllerRequestCodec.handle(tasks, () -> fail("No quorum is needed"), heartbeat)
+                ControllerRequestCodec.handle(tasks, () -> fail("No quorum is needed"), _ -> -1, heartbeat)
                         .join());
     }
 

@@ -229,6 +229,20 @@ class DemotionPolicyTest {
         assertThat(after(60)).containsExactlyInAnyOrder(0, 3);
     }
 
+    @ParameterizedTest
+    @CsvSource({"45, 0", "100, -1", "290, -1", "300, 1"})
+    void replacesTheDemotedBrokerOnlyByOneThatIsThreeTimesAsSlow(long secondMs, int demoted) {
+        demoteBrokerZero();
+        diskMs.put(1, secondMs);
+
+        Set<Integer> settled = after(20);
+
+        assertThat(settled).isEqualTo(demoted < 0 ? Set.of() : Set.of(demoted));
+        for (int second = 0; second < 600; second++) {
+            assertThat(after(1)).isEqualTo(settled);
+        }
+    }
+
     @Test
     void endsAllDemotionsWhenItIsTurnedOff() {
         diskMs.put(0, 100L);

@@ -54,6 +54,27 @@ public final class TlsHandler extends SslHandler {
         super.channelRead(context, records);
     }
 
+    /**
+     * Netty answers close_notify at once. If the client has reset the connection, that write closes the channel, and requests that wait would
+     * be lost. So the answer waits until the connection reads again.
+     */
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        if (engine().isInboundDone() && !context.channel().config().isAutoRead()) {
+            context.fireChannelReadComplete();
+        } else {
+            super.channelReadComplete(context);
+        }
+    }
+
+    @Override
+    public void read(ChannelHandlerContext context) throws Exception {
+        if (engine().isInboundDone()) {
+            context.flush();
+        }
+        super.read(context);
+    }
+
     private ByteBuf wholeRecords(ByteBufAllocator allocator, ByteBuf received) {
         int bytes = incomplete.readableBytes() + received.readableBytes();
         // During the handshake records may have to wait for another thread.

@@ -106,6 +106,7 @@ final class PartitionUploads {
         RemotePartition state =
                 partition.remote(services.image).partitions().get(partition.id().partition());
         if (state != null && state.toSweep() != null) {
+            services.waiting.dueNow(partition.id());
             sweeper.sweepIfDue(new Sweep.OfPartition(partition, state.toSweep(), state.sweptStart(), state.sweptEnd()));
         }
     }
@@ -152,6 +153,9 @@ final class PartitionUploads {
         List<LocalSegment> lag = plan.lag();
         lagBytes = UploadPlan.bytesOf(lag);
         lagSegments = lag.size();
+        if (!lag.isEmpty()) {
+            services.waiting.dueNow(partition.id());
+        }
         switch (stopped ? new UploadPlan.Wait() : plan.next(services.settings(), partition.folder())) {
             case UploadPlan.DeleteBefore deletion -> {
                 needsCheck = true;

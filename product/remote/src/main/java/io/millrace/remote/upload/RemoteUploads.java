@@ -7,10 +7,12 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.remote.upload.UploadStatus.Failure;
 import io.millrace.remote.upload.UploadStatus.PartitionStatus;
+import io.millrace.system.CheckSchedule;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -115,11 +117,20 @@ public final class RemoteUploads implements MetadataLog.ImageListener, AutoClose
         }
     }
 
-    /** Finds what no change reports: the passing of time, and segments that were sealed without a new record. */
+    /**
+     * Finds what no change reports: the passing of time, and segments that were sealed without a new record. With thousands of partitions, those
+     * that wait for nothing are checked less often.
+     */
     private void checkAll() {
         isCheckScheduled = false;
         scheduleCheck();
-        partitions.values().forEach(PartitionUploads::check);
+        for (TopicIdPartition id :
+                services.waiting.nextRound(CheckSchedule.NOW_MS, () -> List.copyOf(partitions.keySet()))) {
+            PartitionUploads uploads = partitions.get(id);
+            if (uploads != null) {
+                uploads.check();
+            }
+        }
         Map<String, Long> folders = services.image.isLowestActiveBroker(brokerId)
                 ? services.image.remote().discarded()
                 : Map.of();

@@ -8,11 +8,13 @@ import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.metadata.MetadataCommand.RemoteSweep;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.remote.RemoteSettings;
+import io.millrace.system.CheckSchedule;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.protocol.Errors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,6 +35,9 @@ final class UploadServices {
     final AtomicLong uploadedBytes = new AtomicLong();
     final AtomicLong uploadedSegments = new AtomicLong();
     final AtomicLong deletedObjects = new AtomicLong();
+
+    /** The partitions with a segment that is not due for its upload yet, or with objects to delete. */
+    final CheckSchedule<TopicIdPartition> waiting = new CheckSchedule<>();
 
     /** Has the tasks that need only the disk, so that they never wait for the store. */
     final TaskQueue local;

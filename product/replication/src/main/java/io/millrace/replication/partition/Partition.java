@@ -428,6 +428,11 @@ public final class Partition {
         return shell.continuesChecks();
     }
 
+    /** Whether the log rejects all appends for lack of space, also those of coordinators. */
+    public boolean isOutOfSpace() {
+        return logs.isOutOfSpace(id);
+    }
+
     /** To be called when this follower has records for a full log directory. */
     public void foundFullDirectory() {
         PartitionServices attached = shell.servicesIfAttached();

@@ -311,7 +311,7 @@ final class PartitionShell implements LogListener {
     void update(PartitionImage image, TopicSettings next) {
         settings = next;
         // The store may have opened the log for its retention. The new role depends on the new remote range.
-        logs.opened(id).ifPresent(this::applySettings);
+        logs.opened(id).ifPresentOrElse(this::applySettings, () -> logs.reconfigured(id));
         PartitionLog attached = log;
         if (attached != null) {
             applySettings(attached);

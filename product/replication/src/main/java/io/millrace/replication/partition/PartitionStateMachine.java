@@ -616,7 +616,8 @@ final class PartitionStateMachine {
             return;
         }
         boolean contradictsVerdict = false;
-        if (follower.log().hasCommittedAfter(logSummary()) && !report.uncleanElections()) {
+        boolean mayHaveMore = follower.log().committed() > log.end().offset(); // saves the summary
+        if (mayHaveMore && follower.log().hasCommittedAfter(logSummary()) && !report.uncleanElections()) {
             effects.add(new Refuse(Errors.UNKNOWN_LEADER_EPOCH));
             BrokerRegistration broker = report.brokers().get(follower.brokerId());
             if (broker != null && broker.active()) {

@@ -8,6 +8,7 @@ import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.work.BackgroundRate;
 import io.millrace.storage.work.Workers;
+import io.millrace.system.CheckSchedule;
 import io.millrace.system.LeakyBucket;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -15,13 +16,17 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -39,7 +44,9 @@ public final class LogCleaner {
     private static final double BURST_SECONDS = 0.1;
     private static final long STOP_CHECK_NANOS = 100_000_000;
 
-    private final Supplier<Collection<SegmentedLog>> logs;
+    private final Supplier<Collection<TopicIdPartition>> partitions;
+    private final Function<TopicIdPartition, Optional<SegmentedLog>> logs;
+    private final CheckSchedule<TopicIdPartition> schedule = new CheckSchedule<>();
     private final Workers workers;
     private final BackgroundRate background;
     private volatile CleanerConfig config;
@@ -54,7 +61,10 @@ public final class LogCleaner {
     /** Time of the last {@link #cleanIfDue} that had an effect. Guarded by {@link #changing}. */
     private long lastCleanNanos = System.nanoTime();
 
-    /** Logs that a thread compacts now. Guarded by this, as are the next two fields. */
+    /** The logs that may be due since the last {@link #clean}. Guarded by this, as are the next three fields. */
+    private final Set<TopicIdPartition> toSearch = new LinkedHashSet<>();
+
+    /** Logs that a thread compacts now. */
     private final Set<TopicIdPartition> inProgress = new HashSet<>();
 
     /** Logs whose compaction has failed since the last {@link #clean}. */
@@ -65,9 +75,17 @@ public final class LogCleaner {
 
     private record Candidate(SegmentedLog log, CleanableRange range, CleanableLog cleanable) {}
 
-    /** @param logs returns the open logs */
+    /**
+     * @param partitions returns those with open logs
+     * @param logs returns a log if it is open
+     */
     public LogCleaner(
-            CleanerConfig config, Supplier<Collection<SegmentedLog>> logs, Workers workers, BackgroundRate background) {
+            CleanerConfig config,
+            Supplier<Collection<TopicIdPartition>> partitions,
+            Function<TopicIdPartition, Optional<SegmentedLog>> logs,
+            Workers workers,
+            BackgroundRate background) {
+        this.partitions = partitions;
         this.background = background;
         this.config = config;
         this.nextConfig = config;
@@ -129,10 +147,18 @@ public final class LogCleaner {
         clean();
     }
 
+    /** Lets the next {@link #clean} look at a log that has changed. */
+    public void changed(SegmentedLog log) {
+        if (log.config().cleanup().compacts()) {
+            schedule.dueNow(log.partition());
+        }
+    }
+
     /** Lets all threads look for logs to compact. */
     public void clean() {
         synchronized (this) {
             failedNow.clear();
+            toSearch.addAll(schedule.nextRound(CheckSchedule.NOW_MS, partitions));
         }
         threads.forEach(CleanerThread::request);
     }
@@ -168,9 +194,15 @@ public final class LogCleaner {
     /** Starts to compact the log with the highest dirty ratio. Returns null if none is due. */
     synchronized @Nullable CleanerRun next(CleanerThrottle thread) {
         Candidate best = null;
-        for (SegmentedLog log : logs.get()) {
-            Candidate candidate = candidate(log);
-            if (candidate != null && (best == null || candidate.cleanable.dirtyRatio() > best.cleanable.dirtyRatio())) {
+        for (Iterator<TopicIdPartition> ids = toSearch.iterator(); ids.hasNext(); ) {
+            TopicIdPartition id = ids.next();
+            if (inProgress.contains(id)) {
+                continue;
+            }
+            Candidate candidate = logs.apply(id).map(this::candidate).orElse(null);
+            if (candidate == null) {
+                ids.remove();
+            } else if (best == null || candidate.cleanable.dirtyRatio() > best.cleanable.dirtyRatio()) {
                 best = candidate;
             }
         }
@@ -181,28 +213,38 @@ public final class LogCleaner {
         return new CleanerRun(best.log, best.range, config, thread);
     }
 
+    /** Returns null if the log is not due. If it can become due without a change, the next {@link #clean} looks at it again. */
     private @Nullable Candidate candidate(SegmentedLog log) {
         LogState state = log.state();
         Volume volume = log.volume();
         TopicIdPartition id = log.partition();
         uncleanable.computeIfPresent(id, (_, start) -> start == state.logStartOffset() ? start : null);
-        if (!state.config().cleanup().compacts()
-                || state.refusal() != null
-                || !volume.isOnline()
-                || inProgress.contains(id)
+        if (!state.config().cleanup().compacts() || !volume.isOnline()) {
+            return null;
+        }
+        if (state.refusal() != null
                 || failedNow.contains(id)
                 || uncleanable.containsKey(id)
                 || !state.segments().damageFrom(state.localStartOffset()).isEmpty()) {
+            schedule.dueNow(id);
             return null;
         }
         CleanableRange range = new CleanableRange(state, volume.cleanedOffsets().cleanedTo(id), volume.expiryMs());
         try {
             CleanableLog cleanable = range.find();
-            return cleanable.isDue(range.config().minDirtyRatio()) ? new Candidate(log, range, cleanable) : null;
+            if (cleanable.isDue(range.config().minDirtyRatio())) {
+                return new Candidate(log, range, cleanable);
+            }
+            if (range.mayBecomeDue(cleanable)) {
+                schedule.dueNow(id);
+            }
+            return null;
         } catch (NoSuchFileException e) {
-            return null; // a segment was deleted meanwhile
+            schedule.dueNow(id); // a segment was deleted meanwhile
+            return null;
         } catch (IOException | CorruptRecordException e) {
             failedNow.add(id);
+            schedule.dueNow(id);
             failed(log, new UnreadableLogException(0, e));
             return null;
         }
@@ -264,8 +306,9 @@ public final class LogCleaner {
         var _ = run.ready().whenComplete((done, failure) -> finished(run));
     }
 
-    /** Whether the log is not tried again until its start offset advances. */
-    public synchronized boolean isUncleanable(TopicIdPartition log) {
-        return uncleanable.containsKey(log);
+    /** Returns the logs that are not tried again until their start offsets advance. */
+    public synchronized List<TopicIdPartition> uncleanable() {
+        uncleanable.keySet().removeIf(log -> logs.apply(log).isEmpty());
+        return List.copyOf(uncleanable.keySet());
     }
 }

@@ -179,6 +179,11 @@ public final class OpenLogs {
         return logs.size();
     }
 
+    /** The partitions whose logs are open or being opened. */
+    public List<TopicIdPartition> partitions() {
+        return List.copyOf(logs.keySet());
+    }
+
     public List<SegmentedLog> all() {
         return logs.keySet().stream()
                 .map(this::get)

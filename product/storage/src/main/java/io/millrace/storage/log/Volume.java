@@ -70,11 +70,20 @@ public final class Volume {
     private final AtomicLong appendedBytes = new AtomicLong();
     private final FlushTimes flushTimes = new FlushTimes();
     private volatile DamageReports damageReports = DamageReports.NONE;
-    private volatile boolean shortOfSpace;
-    private volatile boolean outOfSpace;
+    private volatile Space space = Space.ENOUGH;
     private volatile long totalBytes;
     /** Free bytes above the reserve at the last check, less the bytes written since. */
     private final AtomicLong remainingSpace = new AtomicLong();
+
+    private enum Space {
+        ENOUGH,
+
+        /** Only the reserve is free. */
+        SHORT,
+
+        /** Only the part of the reserve for the metadata is free. */
+        OUT
+    }
 
     /** Opens a log directory that the caller has locked. */
     public Volume(Path path, OpenFiles openFiles, LogStoreConfig config, Executor helpers) throws IOException {
@@ -284,13 +293,13 @@ public final class Volume {
     public Refusal failed(IOException cause) {
         String message = switch (DiskFault.of(cause)) {
             case DISK_FULL -> {
-                if (!shortOfSpace) {
+                if (space == Space.ENOUGH) {
                     LOG.warn(
                             "The volume of {} is full. Appends are rejected until space is free: {}",
                             path,
                             cause.getMessage());
+                    space = Space.SHORT;
                 }
-                shortOfSpace = true;
                 yield "the volume of " + path + " is full";
             }
             case TRANSIENT -> {
@@ -314,27 +323,32 @@ public final class Volume {
     }
 
     public boolean isShortOfSpace() {
-        return shortOfSpace;
+        return space != Space.ENOUGH;
     }
 
     /** Accounts for bytes that are about to be written. Returns false if they would use the reserve. */
     public boolean takesSpace(int bytes) {
         appendedBytes.addAndGet(bytes);
         long remaining = remainingSpace.addAndGet(-bytes);
-        if (shortOfSpace ? !outOfSpace && reachesMetadataReserve(remaining) : remaining < 0) {
+        boolean mayBeLess = switch (space) {
+            case ENOUGH -> remaining < 0;
+            case SHORT -> reachesMetadataReserve(remaining);
+            case OUT -> false;
+        };
+        if (mayBeLess) {
             checkSpace();
         }
-        return !shortOfSpace;
+        return !isShortOfSpace();
     }
 
     /** Whether only the last part of the reserve is free. No log may use that, because the broker stops if it cannot write its metadata. */
     public boolean isOutOfSpace() {
-        return outOfSpace;
+        return space == Space.OUT;
     }
 
     /** Whether space is short, but suffices for a new segment, so that an active one without records can be deleted. */
     public boolean gainsFromRoll() throws IOException {
-        return shortOfSpace && disk.usableBytes(path) >= ROLL_BYTES;
+        return isShortOfSpace() && disk.usableBytes(path) >= ROLL_BYTES;
     }
 
     private boolean reachesMetadataReserve(long aboveReserve) {
@@ -381,20 +395,19 @@ public final class Volume {
             long left = disk.usableBytes(path) - reserveBytes(config, totalBytes);
             remainingSpace.set(left);
             boolean isShort = left < 0;
-            if (isShort != shortOfSpace) {
+            if (isShort != isShortOfSpace()) {
                 LOG.warn(
                         "The volume of {} {}",
                         path,
                         isShort ? "is nearly full. Appends are rejected" : "has free space again");
             }
             boolean isOut = reachesMetadataReserve(left);
-            if (isOut && !outOfSpace) {
+            if (isOut && !isOutOfSpace()) {
                 LOG.warn(
                         "The volume of {} has space only for the metadata. Offset commits and transactions are rejected too",
                         path);
             }
-            outOfSpace = isOut;
-            shortOfSpace = isShort;
+            space = isOut ? Space.OUT : isShort ? Space.SHORT : Space.ENOUGH;
         } catch (IOException e) {
             LOG.warn("Cannot read the free space of the volume of {}: {}", path, e.toString());
         }
@@ -415,6 +428,6 @@ public final class Volume {
         } catch (IOException e) {
             LOG.warn("Cannot read the size of the volume of {}", path, e);
         }
-        return new LogStore.Directory(path, isOnline(), logs, futureLogs, total, usable, shortOfSpace);
+        return new LogStore.Directory(path, isOnline(), logs, futureLogs, total, usable, isShortOfSpace());
     }
 }

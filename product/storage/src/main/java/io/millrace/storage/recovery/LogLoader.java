@@ -8,6 +8,7 @@ import io.millrace.storage.disk.DirectoryCreation;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.DiskFault;
 import io.millrace.storage.log.Checkpoint;
+import io.millrace.storage.log.CleanedOffsets;
 import io.millrace.storage.log.DamageReports;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.log.LogNames;
@@ -16,6 +17,7 @@ import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
 import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.SealedSegments;
+import io.millrace.storage.log.SealedSegments.Sealed;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.recovery.ProducerLoader.IndexGap;
@@ -189,8 +191,29 @@ public final class LogLoader {
             LOG.warn("{} is an older copy, with records that were truncated since. Reading all of it", path);
             return Checkpoint.NOTHING_KNOWN.startingAt(entry.start()).withLostEnd(entry.lostBehind(-1));
         }
+        setAsideReplacedSegments(saved, bases);
         setAsideOlderSegments(returned, saved, bases);
         return entry;
+    }
+
+    /** A copy in two passes has them, if the second pass deletes no files. */
+    private void setAsideReplacedSegments(SealedSegments saved, NavigableSet<Long> bases) throws IOException {
+        CleanedOffsets cleaned = volume.cleanedOffsets();
+        for (Sealed current : saved.unchangedBy(cleaned.changedTo(partition)).values()) {
+            long end = Math.min(current.endOffset(), cleaned.changedTo(partition));
+            List<Long> replaced = new ArrayList<>(
+                    bases.subSet(current.baseOffset(), false, Math.max(end, current.baseOffset()), false));
+            replaced.removeAll(cleaned.compactedSegments(partition));
+            if (!replaced.isEmpty()
+                    && bases.contains(current.baseOffset())
+                    && disk.size(SegmentName.path(path, current.baseOffset(), SegmentName.LOG)) == current.size()) {
+                for (long base : replaced) {
+                    LOG.warn("{} has a segment from before a compaction. It is moved to {}", path, keep(base));
+                    deleteSegment(base);
+                    bases.remove(base);
+                }
+            }
+        }
     }
 
     /** They are kept under another name, and count as lost unless a current segment has their place. */

@@ -1,5 +1,8 @@
 package io.millrace.storage.retention;
 
+import static io.millrace.system.CheckSchedule.NEVER_MS;
+import static io.millrace.system.CheckSchedule.NOW_MS;
+
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.log.Volume;
@@ -13,9 +16,6 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /** Determines from names, sizes and time indexes when a log that is not open will have something to delete or to compact. */
 final class ClosedLog {
-    static final long NEVER_MS = Long.MAX_VALUE;
-    private static final long NOW_MS = Long.MIN_VALUE;
-
     private final Volume volume;
     private final Path path;
     private final LogConfig config;
@@ -36,7 +36,7 @@ final class ClosedLog {
         this.size = segmentBytes.values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Returns the time, or {@link #NEVER_MS} if that needs new records first. */
+    /** Returns the time, or {@code NEVER_MS} if that needs new records first. */
     static long dueMs(Volume volume, TopicIdPartition partition, LogConfig config) throws IOException {
         try {
             ClosedLog log = new ClosedLog(volume, volume.pathOf(partition), config);
@@ -62,8 +62,7 @@ final class ClosedLog {
         if (!RetentionRules.givesAge(latest, config, volume.nowMs())) {
             latest = disk.lastModifiedMs(SegmentName.path(path, base, SegmentName.LOG));
         }
-        long expiration = latest + retentionMs + 1;
-        return expiration < latest ? NEVER_MS : expiration;
+        return RetentionRules.expirationMs(latest, retentionMs);
     }
 
     /** An estimate: the last segment is never compacted, and the cleaner decides after the log is opened. */

@@ -7,11 +7,13 @@ import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.SegmentedLog;
 import io.millrace.storage.segment.Segment;
+import io.millrace.system.CheckSchedule;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.slf4j.Logger;
@@ -23,17 +25,22 @@ final class Retention {
 
     private Retention() {}
 
-    /** Deletes or evicts the segments of a log that are past their retention. */
-    static CompletableFuture<?> apply(SegmentedLog log, EvictionGuard guard) {
-        return apply(log, true, guard);
+    /**
+     * Deletes or evicts the segments of a log that are past their retention.
+     *
+     * @param nextCheck receives the time at which the log needs its next check, unless it changes before
+     */
+    static CompletableFuture<?> apply(SegmentedLog log, EvictionGuard guard, LongConsumer nextCheck) {
+        return apply(log, true, guard, nextCheck);
     }
 
     /** As {@link #apply}, for a tiered log whose remote range has changed. Starts no segment, which would be uploaded in turn. */
     static CompletableFuture<?> evict(SegmentedLog log, EvictionGuard guard) {
-        return apply(log, false, guard);
+        return apply(log, false, guard, _ -> {});
     }
 
-    private static CompletableFuture<?> apply(SegmentedLog log, boolean mayRoll, EvictionGuard guard) {
+    private static CompletableFuture<?> apply(
+            SegmentedLog log, boolean mayRoll, EvictionGuard guard, LongConsumer nextCheck) {
         LogState state = log.state();
         LogConfig config = state.config();
         long limit = state.retentionLimit();
@@ -45,14 +52,17 @@ final class Retention {
             try {
                 ages.add(age(log, segments.get(i), endOffset));
             } catch (NoSuchFileException e) {
-                return CompletableFuture.completedFuture(null); // a segment was deleted meanwhile
+                nextCheck.accept(CheckSchedule.NOW_MS); // a segment was deleted meanwhile
+                return CompletableFuture.completedFuture(null);
             } catch (IOException | CorruptRecordException e) {
+                nextCheck.accept(CheckSchedule.NOW_MS);
                 // Once the damage is known, the age is read around it.
                 log.volume().failedToRead(state.partition(), segments.get(i).baseOffset(), endOffset - 1, e);
                 return CompletableFuture.failedFuture(
                         new KafkaStorageException("cannot read the age of a segment: " + e.getMessage(), e));
             }
         }
+        nextCheck.accept(RetentionRules.nextCheckMs(ages, config));
         if (config.tiering().enabled()) {
             return Eviction.apply(log, config, segments, ages, mayRoll, guard);
         }

@@ -2,6 +2,7 @@ package io.millrace.storage.retention;
 
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.Tiering;
+import io.millrace.system.CheckSchedule;
 import java.util.List;
 
 /** Decides which of a log's oldest segments are deleted or evicted, as Kafka does. */
@@ -53,6 +54,32 @@ final class RetentionRules {
             excess -= segment.sizeInBytes();
         }
         return newStart;
+    }
+
+    /**
+     * Returns when a log that does not change needs its next check. Segments are deleted in order, but a tiered log also seals its active
+     * one when that expires.
+     */
+    static long nextCheckMs(List<SegmentAge> segments, LogConfig config) {
+        Limits limits = Limits.of(config);
+        long bytes = segments.stream().mapToLong(SegmentAge::sizeInBytes).sum();
+        if (bytes == 0) {
+            return CheckSchedule.NEVER_MS;
+        }
+        SegmentAge oldest = segments.getFirst();
+        if (limits.bytes() >= 0 && bytes - oldest.sizeInBytes() >= limits.bytes()) {
+            return CheckSchedule.NOW_MS;
+        }
+        long latestMs = config.tiering().enabled()
+                ? Math.min(oldest.latestMs(), segments.getLast().latestMs())
+                : oldest.latestMs();
+        return limits.ms() < 0 ? CheckSchedule.NEVER_MS : expirationMs(latestMs, limits.ms());
+    }
+
+    /** Returns the first time at which a segment with this largest timestamp {@link #isTooOld}. */
+    static long expirationMs(long latestMs, long retentionMs) {
+        long expiration = latestMs + retentionMs + 1;
+        return expiration < latestMs ? CheckSchedule.NEVER_MS : expiration;
     }
 
     /** Whether a segment with this largest timestamp is past its retention on this broker. */

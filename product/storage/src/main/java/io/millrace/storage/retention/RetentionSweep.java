@@ -9,10 +9,13 @@ import io.millrace.storage.directory.LogDirectory;
 import io.millrace.storage.directory.OpenLogDirs;
 import io.millrace.storage.directory.OpenLogs;
 import io.millrace.storage.log.Volume;
+import io.millrace.storage.partition.RelocatableLog;
 import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.system.CheckSchedule;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies retention to all logs of a store, open or not. Closed logs with something to delete or to compact are opened, so that
+ * Applies retention to the logs of a store, open or not, when they have changed or their oldest segment expires. Closed logs with something to delete or to compact are opened, so that
  * the cleaner finds them. One sweep runs at a time. Called by the timer.
  */
 public final class RetentionSweep {
@@ -36,6 +39,8 @@ public final class RetentionSweep {
     private final OpenLogs logs;
     private final LogStoreConfig config;
     private final AtomicBoolean running = new AtomicBoolean();
+
+    private final CheckSchedule<TopicIdPartition> schedule = new CheckSchedule<>();
 
     /** Used by the running sweep. */
     private final RetentionDueTimes dueTimes = new RetentionDueTimes();
@@ -75,19 +80,34 @@ public final class RetentionSweep {
         }
         List<CompletableFuture<?>> pending = new ArrayList<>();
         try {
-            for (SegmentedLog log : logs.all()) {
-                var _ = log.checkpoint(config.checkpointBytes());
-                pending.add(apply(log));
+            for (TopicIdPartition partition : schedule.nextRound(config.clock().millis(), this::allPartitions)) {
+                RelocatableLog log = logs.get(partition);
+                if (log != null) {
+                    dueTimes.forget(partition);
+                    var _ = log.current().checkpoint(config.checkpointBytes());
+                    pending.add(apply(log.current()));
+                } else if (!logs.isUsed(partition)) {
+                    applyToClosed(partition).ifPresent(pending::add);
+                }
             }
-            directories.all().stream()
-                    .map(LogDirectory::volume)
-                    .filter(Volume::isOnline)
-                    .forEach(volume -> sweepClosed(volume, pending));
-            dueTimes.endSweep();
         } finally {
             var _ = CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new))
                     .whenComplete((nothing, failure) -> running.set(false));
         }
+    }
+
+    private Set<TopicIdPartition> allPartitions() {
+        Set<TopicIdPartition> all = new LinkedHashSet<>(logs.partitions());
+        directories
+                .all()
+                .forEach(directory -> all.addAll(directory.volume().assigned().values()));
+        dueTimes.retain(all);
+        return all;
+    }
+
+    /** Lets the next sweep look at a log that is not open. */
+    public void reconfigured(TopicIdPartition partition) {
+        schedule.dueNow(partition);
     }
 
     /** Evicts from the tiered logs that have more uploaded records or another configuration than at the last call, or wait for the guard. */
@@ -100,9 +120,12 @@ public final class RetentionSweep {
         open.forEach(log -> evictIfDue(log, waiting.contains(log.partition())));
     }
 
-    /** As {@link #evictUploaded}, for some of the open logs. */
-    public synchronized void evictUploadedOfChanged(List<SegmentedLog> changed) {
-        changed.forEach(log -> evictIfDue(log, false));
+    /** Evicts from logs that have changed, as {@link #evictUploaded} does, and lets the next sweep look at them. */
+    public synchronized void changed(List<SegmentedLog> changed) {
+        for (SegmentedLog log : changed) {
+            schedule.dueNow(log.partition());
+            evictIfDue(log, false);
+        }
     }
 
     private void evictIfDue(SegmentedLog log, boolean waitsForGuard) {
@@ -119,7 +142,7 @@ public final class RetentionSweep {
     }
 
     private CompletableFuture<?> apply(SegmentedLog log) {
-        return logged(log, Retention.apply(log, this::confirmedEnd));
+        return logged(log, Retention.apply(log, this::confirmedEnd, ms -> schedule.dueAt(log.partition(), ms)));
     }
 
     private static CompletableFuture<?> logged(SegmentedLog log, CompletableFuture<?> applied) {
@@ -134,16 +157,18 @@ public final class RetentionSweep {
         return ErrorMapping.cause(failure) instanceof ReplicaNotAvailableException;
     }
 
-    private void sweepClosed(Volume volume, List<CompletableFuture<?>> pending) {
-        for (TopicIdPartition partition : volume.assigned().values()) {
-            if (logs.isUsed(partition)) {
-                continue;
-            }
-            Optional<LogConfig> logConfig = config.configs().apply(partition);
-            if (logConfig.isPresent() && dueTimes.isDue(volume, partition, logConfig.get())) {
-                logs.openIfStored(partition, logConfig.get())
-                        .ifPresent(opening -> pending.add(opening.thenCompose(log -> apply(log.current()))));
-            }
+    private Optional<CompletableFuture<?>> applyToClosed(TopicIdPartition partition) {
+        Optional<Volume> volume =
+                directories.directoryOf(partition).map(LogDirectory::volume).filter(Volume::isOnline);
+        Optional<LogConfig> logConfig = volume.flatMap(_ -> config.configs().apply(partition));
+        if (volume.isEmpty() || logConfig.isEmpty()) {
+            return Optional.empty();
         }
+        long dueMs = dueTimes.dueMs(volume.get(), partition, logConfig.get());
+        schedule.dueAt(partition, dueMs);
+        return dueMs > volume.get().expiryMs()
+                ? Optional.empty()
+                : logs.openIfStored(partition, logConfig.get())
+                        .map(opening -> opening.thenCompose(log -> apply(log.current())));
     }
 }

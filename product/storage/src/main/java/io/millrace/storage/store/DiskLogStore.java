@@ -77,7 +77,12 @@ public final class DiskLogStore implements LogStore {
         this.logs = new OpenLogs(directories, placement, moves, config.configs(), workers.blocking());
         this.requests = new LogDirRequests(config, directories, placement, logs, moves);
         this.retention = new RetentionSweep(directories, logs, config);
-        this.cleaner = new LogCleaner(config.cleaner(), logs::all, workers, background);
+        this.cleaner = new LogCleaner(
+                config.cleaner(),
+                logs::partitions,
+                id -> Optional.ofNullable(logs.get(id)).map(RelocatableLog::current),
+                workers,
+                background);
         this.sweep = new LogSweep(logs, config, retention);
         this.checker = new CheckRunner(directories, logs, config, workers.blocking());
         directories.all().forEach(directory -> directory.volume().reportDamageTo(checker));
@@ -221,6 +226,15 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
+    public boolean isOutOfSpace(TopicIdPartition partition) {
+        return hasFullDirectory()
+                && directories
+                        .directoryOf(partition)
+                        .filter(directory -> directory.volume().isOutOfSpace())
+                        .isPresent();
+    }
+
+    @Override
     public void onOffline(Consumer<Path> listener) {
         onOffline = listener;
         directories.unopened().forEach(listener);
@@ -267,7 +281,8 @@ public final class DiskLogStore implements LogStore {
                                 .map(log -> log.checkpoint(config.checkpointBytes()))
                                 .toArray(CompletableFuture<?>[]::new))
                         .thenRun(directory.workers().maintenance()::startRound);
-                retention.evictUploadedOfChanged(changed);
+                retention.changed(changed);
+                changed.forEach(cleaner::changed);
             }
         }
     }
@@ -294,6 +309,11 @@ public final class DiskLogStore implements LogStore {
     }
 
     @Override
+    public void reconfigured(TopicIdPartition closedLog) {
+        retention.reconfigured(closedLog);
+    }
+
+    @Override
     public void guardEvictions(EvictionGuard guard) {
         retention.guardEvictions(guard);
     }
@@ -308,9 +328,9 @@ public final class DiskLogStore implements LogStore {
         cleaner.clean();
     }
 
-    /** Whether compaction of a log has failed for good. */
-    public boolean isUncleanable(TopicIdPartition partition) {
-        return cleaner.isUncleanable(partition);
+    @Override
+    public List<TopicIdPartition> uncleanable() {
+        return cleaner.uncleanable();
     }
 
     /** Number of files that are open for readers. */

@@ -25,6 +25,7 @@ import io.millrace.storage.sim.SimFault;
 import io.millrace.storage.sim.SimOp;
 import io.millrace.storage.sim.SimulatedCrash;
 import io.millrace.storage.work.BackgroundRate;
+import io.millrace.system.CheckSchedule;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -104,14 +105,14 @@ class CompactionTest {
         fill(store, log);
         store.settle(log);
         store.clean();
-        assertThat(store.store.isUncleanable(log.partition())).isTrue();
+        assertThat(store.store.uncleanable()).containsExactly(log.partition());
 
         var advanced = log.advanceStart(1);
         store.runWorkers();
         store.clean();
 
         assertThat(advanced).isCompletedWithValue(1L);
-        assertThat(store.store.isUncleanable(log.partition())).isFalse();
+        assertThat(store.store.uncleanable()).isEmpty();
         assertThat(store.lines(log)).hasSize(5);
     }
 
@@ -407,7 +408,31 @@ class CompactionTest {
             store.clean();
         }
         assertThat(store.lines(log)).hasSize(100).first().isEqualTo("key 0=value 100");
-        assertThat(store.store.isUncleanable(log.partition())).isFalse();
+        assertThat(store.store.uncleanable()).isEmpty();
+    }
+
+    /** With so many logs, only the first and the sixth search look at all. */
+    @Test
+    void findsALogThatChangesOrAgesAmongThousands() throws IOException {
+        CompactionStore store = new CompactionStore(
+                1,
+                CompactionStore.CLEANER,
+                CompactionStore.compacted(1_000, new Compaction(5_000, Long.MAX_VALUE, 0, 10_000)));
+        for (int i = 1; i <= 4 * CheckSchedule.IDLE_PER_ROUND; i++) {
+            store.log(i);
+        }
+        PartitionLog log = store.log(0);
+        store.clean();
+        fill(store, log);
+        store.settle(log);
+        List<String> all = store.lines(log);
+        store.clean();
+        assertThat(store.lines(log)).isEqualTo(all);
+
+        store.nowMs += 5_001;
+        store.clean();
+
+        assertThat(store.lines(log)).hasSizeLessThan(all.size());
     }
 
     @Test
@@ -421,8 +446,13 @@ class CompactionTest {
             store.settle(log);
             logs.add(((RelocatableLog) log).current());
         }
-        LogCleaner cleaner =
-                new LogCleaner(CompactionStore.cleaner(2), () -> logs, store.workers, new BackgroundRate());
+        LogCleaner cleaner = new LogCleaner(
+                CompactionStore.cleaner(2),
+                () -> logs.stream().map(SegmentedLog::partition).toList(),
+                id -> Optional.of(logs.get(id.partition())),
+                store.workers,
+                new BackgroundRate());
+        cleaner.clean();
         CleanerRun first = next(cleaner);
         CleanerRun second = next(cleaner);
         assertThat(List.of(first.log(), second.log())).containsExactlyInAnyOrderElementsOf(logs);

@@ -6,6 +6,7 @@ import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.work.BackgroundRate;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,7 @@ class LogCleanerTest {
         return new LogCleaner(
                 new CleanerConfig(0, bytesPerSecond, 1 << 20, 0.9, 1),
                 List::of,
+                _ -> Optional.empty(),
                 new ManualWorkers(),
                 new BackgroundRate());
     }

@@ -268,7 +268,7 @@ final class ModelRun {
         models.forEach(model -> model.check(log(model)));
         MoveLogAction.completeAll(this);
         models.forEach(model -> model.check(log(model)));
-        models.forEach(model -> assertThat(store.isUncleanable(model.partition)).isFalse());
+        assertThat(store.uncleanable()).isEmpty();
     }
 
     /** Number of records that compaction has removed. */

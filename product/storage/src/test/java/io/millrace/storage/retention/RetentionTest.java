@@ -23,12 +23,15 @@ import io.millrace.storage.retention.RetentionRules.SegmentAge;
 import io.millrace.storage.sim.ManualWorkers;
 import io.millrace.storage.sim.SimDisk;
 import io.millrace.storage.store.DiskLogStore;
+import io.millrace.system.CheckSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
@@ -45,7 +48,10 @@ class RetentionTest {
     /** Runs once, when the store next reads the clock. */
     private Runnable onClockRead = () -> {};
 
+    private int clockReads;
+
     private Instant now() {
+        clockReads++;
         Runnable action = onClockRead;
         onClockRead = () -> {};
         action.run();
@@ -93,6 +99,62 @@ class RetentionTest {
 
         assertThat(log.logStartOffset()).isEqualTo(2);
         assertThat(log.end().offset()).isEqualTo(5);
+    }
+
+    /** With so many logs, only the first and the seventh sweep look at all. */
+    @Test
+    void looksOnlyAtLogsThatHaveChangedOrExpire() throws Exception {
+        LogConfig config = TestConfigs.retention(250, 1_000, 300);
+        DiskLogStore store = open(config);
+        for (int i = 1; i <= 5 * CheckSchedule.IDLE_PER_ROUND; i++) {
+            var _ = store.open(new TopicIdPartition(new Uuid(8, 8), i, "idle"), config);
+        }
+        PartitionLog log = store.open(TestStore.EVENTS, config).join();
+        append(log, 10_000);
+        append(log, 10_500);
+        store.checkpoint();
+        workers.drain(random);
+        assertThat(clockReadsOfSweep(store)).isGreaterThan(5_000);
+
+        assertThat(clockReadsOfSweep(store)).isLessThan(50);
+        assertThat(log.logStartOffset()).isZero();
+
+        nowMs = 11_001;
+        assertThat(clockReadsOfSweep(store)).isLessThan(50);
+        assertThat(log.logStartOffset()).as("by time").isEqualTo(1);
+        applyRetention(store);
+
+        append(log, 11_000);
+        append(log, 11_000);
+        store.checkpoint();
+        assertThat(clockReadsOfSweep(store)).isLessThan(50);
+        assertThat(log.logStartOffset()).as("by size").isEqualTo(2);
+    }
+
+    private int clockReadsOfSweep(DiskLogStore store) {
+        clockReads = 0;
+        applyRetention(store);
+        return clockReads;
+    }
+
+    @Test
+    void appliesANewRetentionToAClosedLogAmongThousands() throws Exception {
+        LogConfig config = TestConfigs.retention(250, -1, -1);
+        DiskLogStore first = open(config);
+        append(first.open(TestStore.EVENTS, config).join(), 8_000);
+        DiskLogStore store = reopen(first, config);
+        for (int i = 1; i <= 3 * CheckSchedule.IDLE_PER_ROUND; i++) {
+            var _ = store.open(new TopicIdPartition(new Uuid(8, 8), i, "idle"), config);
+        }
+        applyRetention(store);
+        configured = TestConfigs.retention(250, 1_000, -1);
+        nowMs += 2_000;
+
+        store.reconfigured(TestStore.EVENTS);
+        applyRetention(store);
+
+        assertThat(store.opened(TestStore.EVENTS).map(PartitionLog::logStartOffset))
+                .hasValue(1L);
     }
 
     @Test

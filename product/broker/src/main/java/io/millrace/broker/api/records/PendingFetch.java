@@ -160,9 +160,8 @@ final class PendingFetch extends CompletableFuture<FetchResponseData> {
         if (partition == null) {
             Errors error =
                     reader.missingError(requested, context.apiVersion() >= FetchHandler.FIRST_VERSION_WITH_TOPIC_IDS);
-            // As in Kafka, an unknown topic does not end a consumer's wait for the other partitions. A follower may
-            // know a new
-            // topic before this leader does, and the first producer would wait with it.
+            // As in Kafka, an unknown topic does not end a consumer's wait for the other partitions.
+            // A follower may know a new topic before this leader does, and the first producer would wait with it.
             hasError |= error == Errors.NOT_LEADER_OR_FOLLOWER || fetcher instanceof Fetcher.Follower;
             mustRespondNow |= hasError;
             return new FetchResult(requested, PartitionReader.error(requested, error), false);

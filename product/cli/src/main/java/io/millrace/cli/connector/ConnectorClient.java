@@ -31,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 /** Finds and changes connectors. For one run of a command. */
 public final class ConnectorClient implements AutoCloseable {
     private static final Duration WAIT_MAX = Duration.ofSeconds(45);
+
+    /** A task counts as running before its first record, at which many fail. */
+    private static final Duration FIRST_RECORDS = Duration.ofSeconds(2);
+
     private static final long POLL_MS = 200;
     private static final String NOT_WORKING = "is saved, but does not work";
 
@@ -96,7 +100,11 @@ public final class ConnectorClient implements AutoCloseable {
         }
         String group = existing.map(Row::workers).orElseGet(this::onlyActiveGroup);
         change(new ConnectorChange(group, name, mayReplace ? ConnectorChange.REPLACE : ConnectorChange.CREATE, config));
-        return requireNoProblem(await(name, state -> !state.equals(ConnectorVerdict.STARTING)), NOT_WORKING);
+        Row started = await(name, state -> !state.equals(ConnectorVerdict.STARTING));
+        boolean isNew = started.connector().history().unchangedMs() < FIRST_RECORDS.toMillis();
+        return requireNoProblem(
+                isNew ? await(name, state -> !state.equals(ConnectorVerdict.RUNNING), FIRST_RECORDS) : started,
+                NOT_WORKING);
     }
 
     /** Returns a running connector when it has created a topic, so that the next command can read that. */
@@ -178,7 +186,11 @@ public final class ConnectorClient implements AutoCloseable {
 
     /** Returns the connector when its state fits, or else after a limited time. */
     Row await(String name, Predicate<String> state) {
-        long deadlineNanos = System.nanoTime() + WAIT_MAX.toNanos();
+        return await(name, state, WAIT_MAX);
+    }
+
+    private Row await(String name, Predicate<String> state, Duration limit) {
+        long deadlineNanos = System.nanoTime() + limit.toNanos();
         Optional<Row> row = find(name);
         while (row.filter(each -> state.test(each.verdict().state())).isEmpty()
                 && System.nanoTime() - deadlineNanos < 0) {

@@ -95,6 +95,10 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
     static final class Restart extends ConnectorControlCommand {
         @Override
         void run(ConnectorClient connectors) {
+            if (connectors.require(name).verdict().state().equals(ConnectorVerdict.STOPPED)) {
+                throw CliException.failed(
+                        "Connector '" + name + "' is stopped. Start it with 'millrace connector resume " + name + "'.");
+            }
             send(connectors, ConnectorChange.RESTART);
             printResult("Connector '" + name + "' restarts.", "name", name, "restarted", true);
         }

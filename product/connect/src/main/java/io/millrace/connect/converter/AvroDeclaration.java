@@ -28,11 +28,19 @@ final class AvroDeclaration {
 
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
+    private static final List<String> PRIMITIVES =
+            List.of("null", "boolean", "int", "long", "float", "double", "bytes", "string");
+
     private final TypeNames names = new TypeNames();
+
+    /** Inside a record with a namespace, a name without one refers to that namespace. */
+    private boolean isInNamespace;
+
     private final boolean hasAttributes;
 
     private AvroDeclaration(boolean hasAttributes) {
         this.hasAttributes = hasAttributes;
+        PRIMITIVES.forEach(names::reserve);
     }
 
     static String of(Schema schema, boolean hasAttributes) {
@@ -41,7 +49,7 @@ final class AvroDeclaration {
 
     /** The position of null in the union for an optional schema. A default must belong to the first branch. */
     static int nullBranch(Schema schema) {
-        return schema.defaultValue() == null ? 0 : 1;
+        return ConnectValues.hasJsonDefault(schema) ? 1 : 0;
     }
 
     private JsonNode type(Schema schema) {
@@ -68,19 +76,36 @@ final class AvroDeclaration {
     private JsonNode entry(Schema map) {
         String name = names.reserve(NAMESPACE + MAP_ENTRY);
         ObjectNode entry = named(name);
-        entry.putArray("fields").add(field("key", map.keySchema())).add(field("value", map.valueSchema()));
+        inRecord(
+                name,
+                () -> entry.putArray("fields")
+                        .add(field("key", "key", map.keySchema()))
+                        .add(field("value", "value", map.valueSchema())));
         return name.endsWith(MAP_ENTRY) ? entry : entry.put(INTERNAL_TYPE, MAP_ENTRY);
     }
 
     private JsonNode record(Schema struct) {
         String known = names.find(struct);
-        if (known != null) {
+        if (known != null && (known.contains(".") || !isInNamespace)) {
             return JSON.textNode(known);
         }
-        ObjectNode record = named(names.reserve(struct, TypeNames.qualified(Objects.toString(struct.name(), UNNAMED))));
+        String name = names.reserve(struct, TypeNames.qualified(Objects.toString(struct.name(), UNNAMED)));
+        ObjectNode record = named(name);
         ArrayNode fields = record.putArray("fields");
-        struct.fields().forEach(field -> fields.add(field(field.name(), field.schema())));
+        List<String> identifiers = TypeNames.identifiers(struct.fields());
+        inRecord(
+                name,
+                () -> struct.fields()
+                        .forEach(field ->
+                                fields.add(field(field.name(), identifiers.get(field.index()), field.schema()))));
         return annotate(record, struct);
+    }
+
+    private void inRecord(String name, Runnable declareFields) {
+        boolean outer = isInNamespace;
+        isInNamespace = name.contains(".");
+        declareFields.run();
+        isInNamespace = outer;
     }
 
     private static ObjectNode named(String fullName) {
@@ -91,11 +116,12 @@ final class AvroDeclaration {
                 .put("namespace", fullName.substring(0, Math.max(dot, 0)));
     }
 
-    private JsonNode field(String name, Schema schema) {
-        String identifier = TypeNames.identifier(name);
+    private JsonNode field(String name, String identifier, Schema schema) {
         ObjectNode field = JSON.objectNode().put("name", identifier).set("type", type(schema));
-        if (schema.isOptional() || schema.defaultValue() != null) {
-            field.set("default", literal(schema, schema.defaultValue()));
+        if (schema.isOptional() || ConnectValues.hasJsonDefault(schema)) {
+            field.set(
+                    "default",
+                    ConnectValues.hasJsonDefault(schema) ? literal(schema, schema.defaultValue()) : JSON.nullNode());
         }
         return identifier.equals(name) ? field : field.put(SchemaAttributes.FIELD_NAME, name);
     }
@@ -112,7 +138,7 @@ final class AvroDeclaration {
             ObjectNode attributes = SchemaAttributes.of(schema);
             JsonNode name = attributes.remove(SchemaAttributes.NAME);
             type.setAll(attributes);
-            if (schema.defaultValue() != null && schema.type() != Schema.Type.STRUCT) {
+            if (ConnectValues.hasJsonDefault(schema) && schema.type() != Schema.Type.STRUCT) {
                 type.set(SchemaAttributes.DEFAULT, literal(schema, schema.defaultValue()));
             }
             if (name != null) {
@@ -177,10 +203,9 @@ final class AvroDeclaration {
 
     private static JsonNode literalOfStruct(Schema schema, Struct struct) {
         ObjectNode object = JSON.objectNode();
+        List<String> identifiers = TypeNames.identifiers(schema.fields());
         for (Field field : schema.fields()) {
-            object.set(
-                    TypeNames.identifier(field.name()),
-                    literal(field.schema(), struct.getWithoutDefault(field.name())));
+            object.set(identifiers.get(field.index()), literal(field.schema(), struct.getWithoutDefault(field.name())));
         }
         return object;
     }

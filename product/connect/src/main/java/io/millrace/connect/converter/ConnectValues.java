@@ -150,4 +150,14 @@ final class ConnectValues {
                 schema.type() == Schema.Type.MAP ? schema.keySchema() : null,
                 schema.type().isPrimitive() ? null : schema.valueSchema());
     }
+
+    /** Whether a schema has a default that JSON can express. It has no NaN or infinity. */
+    static boolean hasJsonDefault(Schema schema) {
+        return switch (schema.defaultValue()) {
+            case null -> false;
+            case Float number -> Float.isFinite(number);
+            case Double number -> Double.isFinite(number);
+            default -> true;
+        };
+    }
 }

@@ -53,8 +53,8 @@ record JsonPayloadReader(Schema schema) implements PayloadReader {
         return switch (schema.type()) {
             case INT8, INT16, INT32, INT64 ->
                 ConnectValues.integer(schema.type(), number(json).longValueExact());
-            case FLOAT32 -> number(json).floatValue();
-            case FLOAT64 -> number(json).doubleValue();
+            case FLOAT32 -> finite(number(json).floatValue());
+            case FLOAT64 -> finite(number(json).doubleValue());
             case BOOLEAN -> expect(json, json.isBoolean(), "a boolean").booleanValue();
             case STRING -> json.isTextual() ? json.textValue() : json.toString();
             case BYTES ->
@@ -74,6 +74,13 @@ record JsonPayloadReader(Schema schema) implements PayloadReader {
 
     private static BigDecimal number(JsonNode json) {
         return expect(json, json.isNumber(), "a number").decimalValue();
+    }
+
+    private static Number finite(Number number) {
+        if (Double.isInfinite(number.doubleValue())) {
+            throw new ArithmeticException("it is too large");
+        }
+        return number;
     }
 
     private static JsonNode expect(JsonNode json, boolean fits, String expected) {

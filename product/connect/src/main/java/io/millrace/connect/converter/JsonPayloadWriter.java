@@ -57,7 +57,7 @@ final class JsonPayloadWriter implements PayloadWriter {
             type.set("description", attributes.remove(SchemaAttributes.DOC));
         }
         type.setAll(attributes);
-        if (schema.defaultValue() != null) {
+        if (ConnectValues.hasJsonDefault(schema)) {
             type.set("default", json(schema, schema.defaultValue()));
         }
         if (!schema.isOptional()) {

@@ -49,7 +49,7 @@ final class JsonSchemaMapping {
             throw new DataException(
                     "its schema has over " + PARTS_MAX + " parts with its references. Use ByteArrayConverter");
         }
-        if (!part.isObject() || part.has("allOf") || !open.add(part)) {
+        if (!part.isObject() || declaresPropertiesTwice(part) || !open.add(part)) {
             return JSON_TEXT;
         }
         Schema schema;
@@ -68,6 +68,26 @@ final class JsonSchemaMapping {
         }
         open.remove(part);
         return withDefault(schema, part.path("default"));
+    }
+
+    /** Whether a struct would lack properties that another part of the schema adds. */
+    private static boolean declaresPropertiesTwice(JsonNode part) {
+        Stream<JsonNode> additions = Stream.concat(
+                Stream.of(part.path("then"), part.path("else")),
+                Stream.of("oneOf", "anyOf", "dependentSchemas", "dependencies")
+                        .flatMap(keyword -> part.path(keyword).valueStream()));
+        return part.has("allOf")
+                || (part.has("properties")
+                        && (part.has("$ref")
+                                || part.has("patternProperties")
+                                || additions.anyMatch(each -> each.has("properties") || each.has("$ref"))));
+    }
+
+    /** An object without named properties is a map if it allows others explicitly. */
+    private static boolean isStruct(JsonNode part) {
+        JsonNode others = part.path("additionalProperties");
+        return part.has("properties")
+                && !(part.path("properties").isEmpty() && (others.isObject() || others.asBoolean()));
     }
 
     private Schema referenced(JsonNode document, String reference, boolean isOptional) {
@@ -107,7 +127,7 @@ final class JsonSchemaMapping {
                         : SchemaBuilder.array(
                                 part.has("prefixItems") ? JSON_TEXT : map(document, part.path("items"), false));
             case "object" ->
-                part.has("properties")
+                isStruct(part)
                         ? struct(document, part)
                         : SchemaBuilder.map(
                                 Schema.STRING_SCHEMA,

@@ -1,6 +1,8 @@
 package io.millrace.connect.converter;
 
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.ParsedSchema;
 import java.io.IOException;
 import java.util.List;
 
@@ -8,6 +10,11 @@ import java.util.List;
 interface PayloadWriter {
     /** The schema to register. */
     SchemaSource source();
+
+    /** Returns the writer for a subject whose latest version has the same format. Only Protobuf depends on that. */
+    default PayloadWriter following(ParsedSchema latest) throws InvalidSchemaException {
+        return this;
+    }
 
     /** Empty unless the format is Protobuf. */
     default List<Integer> messageIndexes() {

@@ -1,6 +1,7 @@
 package io.millrace.connect.converter;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.TextFormat;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -16,7 +17,7 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
 /**
- * Writes the Protobuf file for a schema of Connect. Its first message is that of the records, and fields are numbered by position. A
+ * Writes the Protobuf file for a schema of Connect. Its first message is that of the records, and {@link FieldNumbers} numbers the fields. A
  * repeated field can neither be null nor contain null, so a wrapper message holds such an array or element.
  */
 final class ProtobufDeclaration {
@@ -27,14 +28,18 @@ final class ProtobufDeclaration {
     private final List<String> messages = new ArrayList<>();
     private final String packageName;
 
-    private ProtobufDeclaration(String packageName) {
+    private final List<DescriptorProto> earlier;
+
+    private ProtobufDeclaration(String packageName, List<DescriptorProto> earlier) {
+        this.earlier = earlier;
         this.packageName = packageName;
     }
 
-    static String of(Schema schema) {
+    /** @param earlier the messages of the version that this one follows */
+    static String of(Schema schema, List<DescriptorProto> earlier) {
         boolean isStruct = schema.type() == Schema.Type.STRUCT;
         String name = isStruct ? fullName(schema) : UNNAMED;
-        var file = new ProtobufDeclaration(name.substring(0, Math.max(name.lastIndexOf('.'), 0)));
+        var file = new ProtobufDeclaration(name.substring(0, Math.max(name.lastIndexOf('.'), 0)), earlier);
         if (isStruct) {
             file.struct(schema);
         } else {
@@ -86,8 +91,19 @@ final class ProtobufDeclaration {
         messages.add("");
         var text = new StringBuilder(
                 "message " + name + " {\n  option (confluent.message_meta) = " + meta(params) + ";\n");
-        fields.forEach(field -> text.append("  ").append(field(name, field)).append(";\n"));
-        messages.set(position, text.append("}\n").toString());
+        List<String> identifiers = TypeNames.identifiers(fields);
+        var numbers = new FieldNumbers(
+                identifiers,
+                earlier.stream()
+                        .filter(each -> each.getName().equals(name))
+                        .findFirst()
+                        .orElse(DescriptorProto.getDefaultInstance()));
+        for (Field field : fields) {
+            text.append("  ")
+                    .append(field(name, field, identifiers.get(field.index()), numbers.of(field.index())))
+                    .append(";\n");
+        }
+        messages.set(position, text.append(numbers.reserved()).append("}\n").toString());
         return reference(name);
     }
 
@@ -95,9 +111,8 @@ final class ProtobufDeclaration {
         return (packageName.isEmpty() ? "" : '.' + packageName) + '.' + name;
     }
 
-    private String field(String message, Field field) {
+    private String field(String message, Field field, String name, int number) {
         Schema schema = field.schema();
-        String name = TypeNames.identifier(field.name());
         String prefix = message + '_' + name;
         Map<String, String> params = new LinkedHashMap<>();
         String type;
@@ -121,7 +136,7 @@ final class ProtobufDeclaration {
         if (!name.equals(field.name())) {
             params.put(SchemaAttributes.FIELD_NAME, field.name());
         }
-        return type + ' ' + name + " = " + (field.index() + 1)
+        return type + ' ' + name + " = " + number
                 + (params.isEmpty() ? "" : " [(confluent.field_meta) = " + meta(params) + ']');
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.connect.converter;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -8,6 +9,7 @@ import com.google.protobuf.Message;
 import io.millrace.formats.protobuf.ProtobufSchema;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
@@ -28,9 +30,9 @@ final class ProtobufPayloadWriter implements PayloadWriter {
     private final SchemaSource source;
     private final Descriptor rootType;
 
-    ProtobufPayloadWriter(Schema schema) throws InvalidSchemaException {
+    ProtobufPayloadWriter(Schema schema, List<DescriptorProto> earlier) throws InvalidSchemaException {
         root = schema;
-        source = new SchemaSource(SchemaType.PROTOBUF, ProtobufDeclaration.of(schema));
+        source = new SchemaSource(SchemaType.PROTOBUF, ProtobufDeclaration.of(schema, earlier));
         try {
             rootType = ((ProtobufSchema) ProtobufSchema.parse(new SchemaText(source.type(), source.text()), true))
                     .message(FIRST_MESSAGE);
@@ -42,6 +44,21 @@ final class ProtobufPayloadWriter implements PayloadWriter {
     @Override
     public SchemaSource source() {
         return source;
+    }
+
+    @Override
+    public PayloadWriter following(ParsedSchema latest) throws InvalidSchemaException {
+        try {
+            return new ProtobufPayloadWriter(
+                    root,
+                    ((ProtobufSchema) latest)
+                            .message(FIRST_MESSAGE)
+                            .getFile()
+                            .toProto()
+                            .getMessageTypeList());
+        } catch (SchemaMismatchException withoutMessages) {
+            return this;
+        }
     }
 
     @Override

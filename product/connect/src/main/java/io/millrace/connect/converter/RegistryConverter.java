@@ -42,11 +42,13 @@ public abstract class RegistryConverter implements Converter {
 
     private record Reading(ParsedSchema schema, PayloadReader reader) {}
 
-    private record Registered(String subject, SchemaSource source) {}
+    private record Target(String subject, Schema schema) {}
+
+    private record Registered(int id, PayloadWriter writer) {}
 
     private final SchemaType type;
     private final Cache<Schema, Writing> writings = cache();
-    private final Cache<Registered, Integer> ids = cache();
+    private final Cache<Target, Registered> registered = cache();
     private final Cache<SchemaId, Reading> readings = cache();
     private RegistryClient registry = new RegistryClient(WorkerRegistry::send);
     private RecordPart part = RecordPart.VALUE;
@@ -94,11 +96,9 @@ public abstract class RegistryConverter implements Converter {
             return null;
         }
         try {
-            Writing writing = writing(schema == null ? ConnectValues.schemaOf(value) : schema);
-            PayloadWriter writer = writing.writer();
-            byte[] payload = writer.write(value);
-            int id = id(new Registered(settings().subject(topic, writing.recordName()), writer.source()));
-            return FramedBytes.withPrefix(id, writer.messageIndexes(), payload);
+            Registered known = registered(topic, schema == null ? ConnectValues.schemaOf(value) : schema);
+            return FramedBytes.withPrefix(
+                    known.id(), known.writer().messageIndexes(), known.writer().write(value));
         } catch (IOException | InvalidSchemaException | DataException | ClassCastException e) {
             throw failure("write", topic, e);
         }
@@ -116,17 +116,39 @@ public abstract class RegistryConverter implements Converter {
         return writing;
     }
 
-    private int id(Registered schema) {
-        Integer id = ids.getIfPresent(schema);
-        if (id == null) {
+    private Registered registered(String topic, Schema schema) throws IOException, InvalidSchemaException {
+        Writing writing = writing(schema);
+        var target = new Target(settings().subject(topic, writing.recordName()), schema);
+        Registered known = registered.getIfPresent(target);
+        if (known == null) {
             try {
-                id = register(schema.subject(), schema.source());
+                PayloadWriter writer =
+                        type == SchemaType.PROTOBUF ? continuing(target.subject(), writing.writer()) : writing.writer();
+                known = new Registered(register(target.subject(), writer.source()), writer);
             } catch (IOException e) {
-                throw registryFailure("the schema for subject '" + schema.subject() + "'", e);
+                throw registryFailure("the schema for subject '" + target.subject() + "'", e);
             }
-            ids.put(schema, id);
+            registered.put(target, known);
         }
-        return id;
+        return known;
+    }
+
+    /** Returns a writer that continues the subject's latest version, unless the subject has the schema of this one. */
+    private PayloadWriter continuing(String subject, PayloadWriter first) throws IOException, InvalidSchemaException {
+        if (registry.lookUp(subject, first.source(), settings().getBoolean(ConverterSettings.NORMALIZE))
+                .isPresent()) {
+            return first;
+        }
+        SchemaSource latest;
+        try {
+            latest = registry.version(subject, RegistryClient.LATEST, false).source();
+        } catch (RegistryErrorException e) {
+            if (e.status() == 404) {
+                return first;
+            }
+            throw e;
+        }
+        return latest.type() == type ? first.following(SchemaParser.parse(registry.withImports(latest))) : first;
     }
 
     private int register(String subject, SchemaSource source) throws IOException {

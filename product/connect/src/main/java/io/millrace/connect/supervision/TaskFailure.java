@@ -9,20 +9,32 @@ import java.util.regex.Pattern;
  * @param isOutage whether the task could not reach another system, or the cluster
  */
 record TaskFailure(int task, TaskRun run, String error, boolean isOutage) {
-    /** A timeout or a reset of an open connection is no outage: the other system may have taken the records. */
+    /** The start of a line that names an exception, and perhaps those that it wraps. */
+    private static final String EXCEPTION = "(?:Caused by: )?(?:[\\w$.]++: ){0,10}?";
+
+    /**
+     * A timeout or a reset of an open connection is no outage: the other system may have taken the records. Words behind a quote or a bracket
+     * can be those of a refused record.
+     */
     private static final Pattern OUTAGE = Pattern.compile(
-            "java\\.net\\.(Connect|UnknownHost|NoRouteToHost)Exception|ConnectTimeoutException|NoSuchFileException"
-                    + "|(SQL(Non)?Transient|JDBC)ConnectionException"
-                    + "|kafka\\.common\\.errors\\.(Timeout|NotEnoughReplicas\\w*|ProducerFenced|InvalidProducerEpoch|InvalidTxnState)Exception"
-                    + "|(?i:connection refused|connect timed out|service unavailable|database system is )");
+            EXCEPTION
+                    + "(?:java\\.net\\.(?:Connect|UnknownHost|NoRouteToHost)Exception"
+                    + "|[\\w.]*(?:ConnectTimeout|NoSuchFile|(?:SQL(?:Non)?Transient|JDBC)Connection)Exception"
+                    + "|[\\w.]*kafka\\.common\\.errors\\.(?:Timeout|NotEnoughReplicas\\w*|ProducerFenced|InvalidProducerEpoch|InvalidTxnState)Exception"
+                    + "|[\\w$.]++: [^'\"(\\[{=]{0,200}(?i:connection refused|connect timed out|service unavailable|database system is ))");
+
+    /** The other system has seen the records. Its message can quote any text, even a stack trace. */
+    private static final Pattern REFUSED_RECORD = Pattern.compile(
+            EXCEPTION
+                    + "[\\w.]*(?:BatchUpdate|SQLData|SQLIntegrityConstraintViolation|\\bConstraintViolation|hibernate\\.exception\\.Data)Exception");
 
     /** @param trace with the names of all exceptions, which are all that Kafka Connect keeps of them */
     static TaskFailure of(int task, TaskRun run, String error, String trace) {
-        return new TaskFailure(
-                task,
-                run,
-                error,
-                trace.lines().filter(line -> !line.startsWith("\t")).anyMatch(OUTAGE.asPredicate()));
+        return new TaskFailure(task, run, error, names(trace, OUTAGE) && !names(trace, REFUSED_RECORD));
+    }
+
+    private static boolean names(String trace, Pattern exception) {
+        return trace.lines().anyMatch(line -> exception.matcher(line).lookingAt());
     }
 
     /** Whether the run may have written records that the next one writes again. */

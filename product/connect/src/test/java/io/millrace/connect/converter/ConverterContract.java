@@ -103,6 +103,34 @@ abstract class ConverterContract {
         }
     }
 
+    @Test
+    final void keepsColumnsWhoseNamesDifferOnlyInReplacedCharacters() {
+        List<String> names = List.of("имя", "код", "first name", "first_name", "first-name", "first_u0020name");
+        SchemaBuilder schema = SchemaBuilder.struct().name("string");
+        names.forEach(name -> schema.field(name, Schema.STRING_SCHEMA));
+        var row = new Struct(schema.build());
+        names.forEach(name -> row.put(name, name));
+
+        assertThat(plain(read(write("names", row.schema(), row)).value())).isEqualTo(plain(row));
+    }
+
+    @Test
+    final void writesTheRowsOfAColumnWhoseDefaultIsNoNumber() throws IOException {
+        Schema schema = SchemaBuilder.struct()
+                .field(
+                        "f",
+                        SchemaBuilder.float64()
+                                .optional()
+                                .defaultValue(Double.NaN)
+                                .build())
+                .build();
+
+        byte[] record = write("nan", schema, new Struct(schema).put("f", -0.5));
+
+        assertThat(((Struct) read(record).value()).get("f")).isEqualTo(-0.5);
+        assertThat(sourceOf(record).text()).doesNotContain("\"default\":\"NaN\"");
+    }
+
     private static SchemaBuilder order() {
         return SchemaBuilder.struct()
                 .name("shop.Order")

@@ -64,6 +64,30 @@ class JsonSchemaConverterTest extends ConverterContract {
         return FramedBytes.withPrefix(registry.register("events", schema, false), List.of(), Utils.utf8(json));
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'$ref': '#/$defs/a', '$defs': {'a': {'type': 'object', 'properties': {'x': {}}}}, 'properties': {'y': {}}",
+                "'type': 'object', 'properties': {'x': {}}, 'oneOf': [{'properties': {'y': {}}}]",
+                "'type': 'object', 'properties': {'x': {}}, 'if': {}, 'then': {'properties': {'y': {}}}",
+                "'type': 'object', 'properties': {'x': {}}, 'patternProperties': {'^y': {}}",
+                "'type': 'object', 'properties': {}, 'additionalProperties': true"
+            })
+    void keepsPropertiesThatAnotherPartOfTheSchemaDeclares(String keywords) throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, '{' + keywords.replace('\'', '"') + '}');
+
+        assertThat(String.valueOf(
+                        plain(read(framed(schema, "{\"x\":1,\"y\":2}")).value())))
+                .contains("x", "1", "y", "2");
+    }
+
+    @Test
+    void refusesANumberThatWouldBecomeInfinity() throws IOException {
+        byte[] record = framed(new SchemaSource(SchemaType.JSON, "{\"type\": \"number\"}"), "1e400");
+
+        assertThatThrownBy(() -> read(record)).hasMessageContaining("too large");
+    }
+
     @Test
     void readsTheSchemasOfOtherProducers() throws IOException {
         registry.register("address", new SchemaSource(SchemaType.JSON, """

@@ -14,11 +14,13 @@ import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.data.Time;
 import org.apache.kafka.connect.data.Timestamp;
@@ -82,6 +84,36 @@ class ProtobufConverterTest extends ConverterContract {
                         });
             case null, default -> leaves(value);
         };
+    }
+
+    @Test
+    void neverGivesTheNumberOfAColumnToAnother() throws Exception {
+        List<List<String>> versions = List.of(
+                List.of("id", "email", "phone"),
+                List.of("id", "phone"),
+                List.of("id"),
+                List.of("city", "id"),
+                List.of("city", "id"));
+        List<byte[]> records = new ArrayList<>();
+        for (List<String> columns : versions) {
+            SchemaBuilder schema = SchemaBuilder.struct().name("Customer");
+            columns.forEach(column -> schema.field(column, Schema.OPTIONAL_STRING_SCHEMA));
+            var row = new Struct(schema.build());
+            columns.forEach(column -> row.put(column, column));
+            records.add(write("customers", row.schema(), row));
+        }
+
+        assertThat(registry.versions("customers-value", false)).hasSize(4);
+        for (byte[] ofReader : records) {
+            for (byte[] record : records) {
+                byte[] withReadersSchema = record.clone();
+                System.arraycopy(ofReader, 0, withReadersSchema, 0, FramedBytes.PREFIX_BYTES);
+                var row = (Struct) read(withReadersSchema).value();
+                assertThat(row.get("id")).isEqualTo("id");
+                assertThat(row.schema().fields())
+                        .allSatisfy(field -> assertThat(row.get(field)).isIn(null, field.name()));
+            }
+        }
     }
 
     private byte[] produced(String file, int message, String json) throws Exception {

@@ -36,6 +36,17 @@ class SecretMaskTest {
             basic.auth.user.info              | ${env:A}:word                     | [hidden]
             connection.uri                    | x://${env:A}:word@db              | x://${env:A}:[hidden]@db
             query                             | SELECT * FROM scan('host=db password=abc') | SELECT * FROM scan('host=db password=[hidden]')
+            http.headers                      | X-Auth-Token:abc,Accept:text/csv  | X-Auth-Token:[hidden],Accept:text/csv
+            http.headers                      | api_key:abc,Accept:text/csv       | api_key:[hidden],Accept:text/csv
+            extra                             | Cookie: a=b; session=c            | Cookie: [hidden]
+            extra                             | Authorization=Bearer abc          | Authorization=Bearer [hidden]
+            extra                             | {"X-Api-Key" : "abc"}             | {"X-Api-Key" : [hidden]}
+            extra                             | Ocp-Apim-Subscription-Key: abc    | Ocp-Apim-Subscription-Key: [hidden]
+            body                              | {"user":"a","password":"b\\"c"}    | {"user":"a","password":[hidden]}
+            keyfile                           | {"private_key":"abc"}             | {"private_key":[hidden]}
+            connection.uri                    | x://ann:a/b@db/shop               | x://ann:[hidden]@db/shop
+            connection                        | host=h password = abc             | host=h password = [hidden]
+            ssl.key.pem                       | abc                               | [hidden]
             db.pass                           | hunter2                           | [hidden]
             key.converter                     | Json                              | Json
             oauth.token.endpoint.url          | https://id:8443/a@b               | https://id:8443/a@b
@@ -55,6 +66,13 @@ class SecretMaskTest {
             http.headers         | X-Auth-Token:${env:A},Accept:text/plain
             bootstrap.servers    | my-token:9092
             query                | SELECT id FROM users u WHERE token='abcd' AND u.password=v.password
+            query                | /* nightly */ SELECT a FROM t WHERE reset_token=1
+            query.suffix         | AND token=3
+            table.map            | authorization:auth_v1,orders:orders_v1
+            renames              | access-token:tok,api_key:k
+            message.key.columns  | public.api_key:id;public.b:id
+            connection.url       | jdbc:x://db:${env:PORT}/shop?user=ann@example.com
+            snapshot.select.statement.overrides.public.token | SELECT * FROM public.token
             table.where          | reset_token='abcd' OR url LIKE '%token=%'
             """)
     void showsValuesWithoutASecretUnchanged(String key, String value) {

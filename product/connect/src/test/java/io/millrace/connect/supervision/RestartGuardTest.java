@@ -32,11 +32,39 @@ class RestartGuardTest {
             true  | false | org.apache.kafka.common.errors.TimeoutException      | false
             true  | false | org.apache.kafka.connect.errors.ConnectException: no | true
             true  | true  | Caused by: java.net.ConnectException                 | true
+            true  | false | a.ConnectException: java.net.UnknownHostException: h | false
+            true  | false | a.HttpException: 503 Service Unavailable             | false
+            true  | false | a.SQLException: too long: "Connection refused"       | true
+            true  | false | a.SQLException: bad row (java.net.ConnectException)  | true
             """)
     void expectsARepetitionOnlyOfRecordsThatMayHaveArrived(boolean had, boolean stored, String trace, boolean repeats) {
         assertThat(TaskFailure.of(0, new TaskRun(1, true, had, stored), "", trace)
                         .mayRepeat())
                 .isEqualTo(repeats);
+    }
+
+    @Test
+    void takesNoStackTraceInARefusedRowForAnOutage() {
+        String trace =
+                "java.sql.BatchUpdateException: INSERT INTO logs VALUES ('Failed\nCaused by: java.net.ConnectException\n') was aborted";
+
+        assertThat(TaskFailure.of(0, new TaskRun(1, true, true, false), "", trace)
+                        .mayRepeat())
+                .isTrue();
+    }
+
+    @Test
+    void endsTheRestartsAlsoIfOffsetsAndErrorsDifferInEachRun() {
+        for (int run = 0; run < 4; run++) {
+            assertThat(guard.refusal(
+                            run * 60_000L, failure(0, run, "Request " + "f".repeat(run)), at(Map.of("lsn", run))))
+                    .isEmpty();
+        }
+
+        assertThat(guard.refusal(240_000, failure(0, 4, "Request a"), at(Map.of("lsn", 4))))
+                .contains("5 times in a row");
+        assertThat(guard.refusal(HOUR_MS, failure(0, 5, "Request b"), at(Map.of("lsn", 5))))
+                .isEmpty();
     }
 
     @Test
@@ -74,8 +102,9 @@ class RestartGuardTest {
 
     @Test
     void restartsASourceThatAdvancesBetweenOutages() {
-        for (int run = 0; run < 3; run++) {
-            assertThat(guard.refusal(run, failure(0, run, "Connection refused"), at(Map.of("lsn", run))))
+        for (int run = 0; run < 9; run++) {
+            assertThat(guard.refusal(
+                            run, failure(0, run, "a.SQLException: Connection refused"), at(Map.of("lsn", run))))
                     .isEmpty();
         }
     }

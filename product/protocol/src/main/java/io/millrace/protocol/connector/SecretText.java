@@ -2,9 +2,11 @@ package io.millrace.protocol.connector;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.config.types.Password;
 
 /**
@@ -14,7 +16,7 @@ import org.apache.kafka.common.config.types.Password;
 public final class SecretText {
     private static final Pattern SECRET_KEY = Pattern.compile(
             "(?i).*(password|passwd|passphrase|secret|token|credentials?|jaas.config|user.info"
-                    + "|(api|access|account|private|secret|keystore|license).?key|authorization|[._](pwd|pass))(.(json|value|base64))?");
+                    + "|(api|access|account|private|secret|keystore|license).?key|authorization|[._](pwd|pass|key.pem))(.(json|value|base64|pem))?");
     private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
     /** Replaces each character of a reference, so that the following patterns neither match inside one nor move. */
@@ -30,24 +32,29 @@ public final class SecretText {
     private static final Pattern JAAS_WITHOUT_OPTIONS =
             Pattern.compile("(?i)\\s*[\\w.$]+\\s+(required|requisite|sufficient|optional)\\s*;?\\s*");
 
-    private static final String USER =
-            "(?:://[^/:@\\s]{0,200}:|jdbc:oracle:\\w{1,10}:[^/@\\s]{1,200}/)(?<user>[^/\\s]{1,1000})@";
-    private static final String PARAMETER = "(?<parameter>\"[^\"]*\"|'[^']*'|\\{[^}]*}|" + BLANK + "+|[^&;\\s]+)";
+    /** A password can have a slash, unless it starts like a port. */
+    private static final String USER = "(?:://[^/:@\\s]{0,200}:|jdbc:oracle:\\w{1,10}:[^/@\\s]{1,200}/)"
+            + "(?<user>[^/\\s]{1,1000}|(?![\\d" + BLANK + "]++[/,;?])[^@\\s]{1,1000})@";
 
-    /** A host such as {@code my-token:8080} is no header. */
-    private static final String HEADER =
-            "(?:authorization|api[_-]?key|cookie|-(?:token|secret|password)(?!:\\d{1,5}\\b))"
-                    + "\"?: ?+(?:(?:bearer|basic|token) )?+";
+    private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|" + BLANK + '+';
+    private static final String PARAMETER = "(?<parameter>" + QUOTED + "|\\{[^}]*}|[^&;\\s]+)";
+    private static final String NAME =
+            "(?:password|passwd|pwd|secret|token|(?:account|access|api|private|subscription)[_-]?key)";
+    private static final String SCHEME = "(?:bearer|basic|token) ";
 
-    /** The password in a URL, a connection string or an HTTP header. */
-    private static final Pattern EMBEDDED = Pattern.compile(
-            "(?i)" + USER + "|(?:(?:password|passwd|pwd|secret|token|(?:account|access|api)[_-]?key|\\bsig)=|" + HEADER
-                    + ')' + PARAMETER);
+    /** Outside of a list of headers, {@code api_key:id} can be a pair of names, and {@code my-token:8080} a host. */
+    private static final String CERTAIN_HEADER = "authorization[:=](?=" + SCHEME + ")|(?:authorization|" + NAME
+            + ")\" ?:" + "|(?:authorization|api_key|-" + NAME + "|apikey|api-key): |\\bx-[\\w-]{0,50}?" + NAME + ':';
 
-    private static final Pattern SQL_KEY = Pattern.compile("(?i)(.*[._])?(where|where.clause|condition)");
+    /** The password in a URL, a connection string, JSON or an HTTP header. */
+    private static final Pattern EMBEDDED = embedded(CERTAIN_HEADER);
+
+    private static final Pattern IN_HEADERS = embedded(CERTAIN_HEADER + "|authorization[:=]|" + NAME + ':');
+
+    private static final Pattern SQL_KEY = Pattern.compile("(?i)(.*[._])?(where|where.clause|condition|query.suffix)");
     private static final Pattern SQL = Pattern.compile(
-            "(?is)\\s*+(?:--[^\\n]*+\\s*+){0,50}\\(?\\s*+"
-                    + "(?:select\\s|from\\s|with\\s.*\\sas\\s*\\(|(?:insert|merge)\\s+into\\s|update\\s.*\\sset\\s|delete\\s+from\\s)");
+            "(?is)\\s*+(?:(?:--[^\\n]*+|/\\*.{0,1000}?\\*/)\\s*+){0,50}+\\(?\\s*+"
+                    + "(?:select\\s|from\\s|call\\s|with\\s.*\\sas\\s*\\(|(?:insert|merge)\\s+into\\s|update\\s.*\\sset\\s|delete\\s+from\\s)");
     private static final Pattern SQL_STRING = Pattern.compile("'([^']*)'");
 
     /** In SQL, {@code token='a'} compares a column. Only a string can have a URL or a connection string. */
@@ -56,6 +63,12 @@ public final class SecretText {
     private record Span(int start, int end) {}
 
     private SecretText() {}
+
+    private static Pattern embedded(String header) {
+        return Pattern.compile("(?i)" + USER + "|(?:" + NAME + "=|\\bsig=|\\bpassword = )" + PARAMETER
+                + "|(?:" + header + ") ?+(?:" + SCHEME + ")?+(?<header>" + QUOTED + "|[^,|&;\\s]+)"
+                + "|cookie\"? ?: ?+(?<cookies>" + QUOTED + "|[^,|\\n]+)");
+    }
 
     /** Whether the name of a key says that its whole value is a secret. */
     public static boolean isSecretKey(String key) {
@@ -68,7 +81,7 @@ public final class SecretText {
 
     /** @param isDeclared whether the plug-in declares the key as a password */
     public static String hide(String key, String value, boolean isDeclared) {
-        if (isDeclared || isSecretKey(key)) {
+        if (isDeclared || (isSecretKey(key) && !isQuery(key, value))) {
             return value.isEmpty() || hasOnlyReferences(key, blank(value)) ? value : Password.HIDDEN;
         }
         return replace(value, spans(key, value));
@@ -84,6 +97,11 @@ public final class SecretText {
         return spans(key, value).stream()
                 .map(span -> value.substring(span.start(), span.end()).replaceAll("^[\"']|[\"']$", ""))
                 .toList();
+    }
+
+    /** Such a key ends with the name of a table, which can be {@code token}. */
+    private static boolean isQuery(String key, String value) {
+        return key.contains(".statement.") && SQL.matcher(value).lookingAt();
     }
 
     /** A login may also name its user and its module. */
@@ -109,7 +127,7 @@ public final class SecretText {
     private static List<Span> spans(String key, String value) {
         String blanked = blank(value);
         if (!SQL_KEY.matcher(key).matches() && !SQL.matcher(blanked).lookingAt()) {
-            return spans(EMBEDDED.matcher(blanked));
+            return spans((key.toLowerCase(Locale.ROOT).contains("header") ? IN_HEADERS : EMBEDDED).matcher(blanked));
         }
         return SQL_STRING
                 .matcher(blanked)
@@ -122,7 +140,10 @@ public final class SecretText {
     private static List<Span> spans(Matcher secrets) {
         List<Span> spans = new ArrayList<>();
         for (MatchResult found : secrets.results().toList()) {
-            String group = found.group("user") == null ? "parameter" : "user";
+            int group = IntStream.rangeClosed(1, found.groupCount())
+                    .filter(each -> found.start(each) >= 0)
+                    .findFirst()
+                    .orElseThrow();
             if (!ONLY_REFERENCES.matcher(found.group(group)).matches()) {
                 spans.add(new Span(found.start(group), found.end(group)));
             }

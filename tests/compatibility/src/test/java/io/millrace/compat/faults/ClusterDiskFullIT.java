@@ -109,6 +109,13 @@ class ClusterDiskFullIT {
                 repeatUntilRejected(() -> commit(admin));
                 assertThat(volumes).allMatch(volume -> volume.usableBytes() > 4 * MB);
 
+                assertThat(JavaClients.done(
+                                admin.listConsumerGroupOffsets("group").partitionsToOffsetAndMetadata()))
+                        .hasSize(WIDE_PARTITIONS);
+                assertThat(cluster.brokers())
+                        .anyMatch(
+                                broker -> broker.log().contains("The log has rejected an append: KAFKA_STORAGE_ERROR"));
+
                 cluster.broker(0).millrace("topic", "delete", TOPIC, "--now").assertSucceeded();
 
                 awaitCommit(admin);

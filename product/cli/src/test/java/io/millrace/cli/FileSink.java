@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -52,8 +53,9 @@ public final class FileSink extends SinkConnector {
     @Override
     public void stop() {}
 
-    /** Writes each value with the password, which shows what the task has got. */
+    /** Writes each value with the password, which shows what the task has got. Like many sinks, it commits only what it has written. */
     public static final class Appender extends SinkTask {
+        private final Map<TopicPartition, OffsetAndMetadata> written = new HashMap<>();
         private Map<String, String> settings = Map.of();
 
         @Override
@@ -85,12 +87,15 @@ public final class FileSink extends SinkConnector {
                 } catch (IOException e) {
                     throw new ConnectException("The target is down for " + pin, e);
                 }
+                written.put(
+                        new TopicPartition(record.originalTopic(), record.originalKafkaPartition()),
+                        new OffsetAndMetadata(record.originalKafkaOffset() + 1));
             }
         }
 
         @Override
         public Map<TopicPartition, OffsetAndMetadata> preCommit(Map<TopicPartition, OffsetAndMetadata> offsets) {
-            return "false".equals(settings.get("commits")) ? Map.of() : offsets;
+            return "false".equals(settings.get("commits")) ? Map.of() : written;
         }
 
         @Override

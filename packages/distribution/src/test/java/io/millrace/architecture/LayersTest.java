@@ -60,7 +60,7 @@ class LayersTest {
             entry("server", List.of("console", "rest", "registry", "monitoring")),
             entry("migration", List.of("remote", "formats")),
             entry("sql", List.of("protocol", "formats")),
-            entry("connect", List.of("broker", "http", "migration")),
+            entry("connect", List.of("monitoring", "migration")),
             entry("cli", List.of("server", "migration", "sql", "connect")));
 
     private static final JavaClasses CLASSES = new ClassFileImporter()

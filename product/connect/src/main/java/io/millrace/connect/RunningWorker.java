@@ -8,6 +8,9 @@ import io.millrace.connect.guard.GuardedRestServer;
 import io.millrace.connect.guard.SecretFilter;
 import io.millrace.connect.herder.HerderAssembly;
 import io.millrace.connect.herder.LogLevels;
+import io.millrace.connect.herder.WorkerPlugins;
+import io.millrace.connect.metrics.MetricsResource;
+import io.millrace.connect.metrics.WorkerMetrics;
 import io.millrace.connect.plugin.PluginDirectory;
 import io.millrace.connect.query.QueryHost;
 import io.millrace.connect.relay.LocalApi;
@@ -68,7 +71,7 @@ public final class RunningWorker implements AutoCloseable {
     public RunningWorker(WorkerSettings settings, QueryHost queries, WorkerHost host) throws InterruptedException {
         Map<String, String> properties = settings.complete(processName());
         new PluginDirectory(settings.plugins()).addTo(properties);
-        var plugins = new Plugins(properties);
+        var plugins = new WorkerPlugins(properties);
         try (var _ = plugins.withClassLoader(plugins.delegatingLoader())) {
             var config = new DistributedConfig(properties);
             group = config.groupId();
@@ -124,7 +127,12 @@ public final class RunningWorker implements AutoCloseable {
                 settings.hasOnlyTls(),
                 new ProxySettings(null, settings.hasLogins() || settings.insecure()));
         var logins = new ClusterLogins(connection, settings.hasLogins(), settings.insecure(), host.tokenLogin());
-        server.open(herder, List.of(new AccessFilter(guard, logins, settings.signsInternalRequests()), secretFilter));
+        var metrics =
+                add(new MetricsResource(new WorkerMetrics(herder, config.groupId(), workerId, supervisor::restarts)));
+        server.open(
+                herder,
+                metrics,
+                List.of(new AccessFilter(guard, logins, settings.signsInternalRequests()), secretFilter));
         awaitGroup(herder);
         add(sources).start();
         add(runs).start();

@@ -1,5 +1,6 @@
 package io.millrace.connect.guard;
 
+import io.millrace.connect.metrics.MetricsResource;
 import jakarta.ws.rs.container.ContainerRequestContext;
 import java.util.Optional;
 import java.util.Set;
@@ -56,7 +57,13 @@ record ApiRoute(Class<?> resource, String method, Optional<String> connector) {
         return resource == ConnectorsResource.class && method.equals("listConnectors");
     }
 
+    boolean isMetrics() {
+        return resource == MetricsResource.class;
+    }
+
     boolean isStatus() {
-        return resource == RootResource.class || (resource == ConnectorsResource.class && method.endsWith("Status"));
+        return resource == RootResource.class
+                || isMetrics()
+                || (resource == ConnectorsResource.class && method.endsWith("Status"));
     }
 }

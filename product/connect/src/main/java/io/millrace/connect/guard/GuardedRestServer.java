@@ -1,5 +1,6 @@
 package io.millrace.connect.guard;
 
+import io.millrace.connect.metrics.MetricsResource;
 import jakarta.ws.rs.Priorities;
 import java.util.Collection;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Kafka Connect's REST server, with filters that no configuration can remove. They also cover {@code admin.listeners}. */
 public final class GuardedRestServer extends ConnectRestServer {
     private List<Object> filters = List.of();
+    private List<Object> ownResources = List.of();
     private List<Object> adminResources = List.of();
 
     public GuardedRestServer(WorkerConfig config, RestClient client) {
@@ -26,10 +28,17 @@ public final class GuardedRestServer extends ConnectRestServer {
      *
      * @param guards providers of Jakarta REST, in the order in which they see a request
      */
-    public void open(Herder herder, List<Object> guards) {
+    public void open(Herder herder, MetricsResource metrics, List<Object> guards) {
+        ownResources = List.of(metrics);
         filters = guards;
         adminResources = List.of(new LoggerResource(herder));
         initializeResources(herder);
+    }
+
+    @Override
+    protected void configureRegularResources(ResourceConfig regular) {
+        super.configureRegularResources(regular);
+        ownResources.forEach(regular::register);
     }
 
     @Override

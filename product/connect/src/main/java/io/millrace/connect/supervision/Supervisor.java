@@ -68,6 +68,7 @@ public final class Supervisor implements AutoCloseable {
     private final ScheduledExecutorService timer = Executors.newScheduledThreadPool(
             2, Thread.ofPlatform().daemon().name("supervisor-", 0).factory());
     private volatile List<GroupObservations.Reader> readers = List.of();
+    private volatile Map<String, Integer> restarts = Map.of();
 
     /** This and the following fields are guarded by this object. */
     private final Map<String, Followed> followed = new HashMap<>();
@@ -121,12 +122,18 @@ public final class Supervisor implements AutoCloseable {
             } else {
                 leads = false;
                 followed.clear();
+                restarts = Map.of();
             }
         } catch (RuntimeException e) {
             if (!timer.isShutdown()) {
                 LOG.warn("Cannot report the connectors, and will try again: {}", e.toString());
             }
         }
+    }
+
+    /** The automatic restarts of each connector with its present configuration. Empty unless this worker leads. */
+    public Map<String, Integer> restarts() {
+        return restarts;
     }
 
     private boolean isLeader() {
@@ -151,6 +158,9 @@ public final class Supervisor implements AutoCloseable {
             }
         }
         readers = reading;
+        restarts = connectors.stream()
+                .collect(Collectors.toUnmodifiableMap(
+                        Connector::name, each -> each.history().restarts()));
         List<?> summary = connectors.stream()
                 .map(each -> List.of(
                         each.name(),

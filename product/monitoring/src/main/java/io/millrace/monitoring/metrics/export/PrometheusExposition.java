@@ -17,22 +17,22 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /** Answers scrapes from Micrometer's Prometheus registry, one at a time. */
-final class PrometheusExposition implements AutoCloseable {
-    static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
+public final class PrometheusExposition implements AutoCloseable {
+    public static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final BrokerMeters meters = new BrokerMeters(registry);
     private final Supplier<List<MetricFamily>> metrics;
     private List<MetricSnapshot> histograms = List.of();
 
-    PrometheusExposition(Supplier<List<MetricFamily>> metrics) {
+    public PrometheusExposition(Supplier<List<MetricFamily>> metrics) {
         this.metrics = metrics;
         // Micrometer has no meter for buckets that are already counted.
         MultiCollector collector = () -> new MetricSnapshots(histograms);
         registry.getPrometheusRegistry().register(collector);
     }
 
-    synchronized byte[] scrape() throws IOException {
+    public synchronized byte[] scrape() throws IOException {
         List<MetricFamily> families = metrics.get();
         meters.update(families);
         histograms = families.stream()

@@ -1,0 +1,5 @@
+/** Exports the metrics of one worker for Prometheus, on its REST API. */
+@NullMarked
+package io.millrace.connect.metrics;
+
+import org.jspecify.annotations.NullMarked;

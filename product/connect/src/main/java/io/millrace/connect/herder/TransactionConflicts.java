@@ -15,13 +15,21 @@ record TransactionConflicts(String group) {
     private static final String WITHOUT_TRANSACTIONS =
             "run it on a group of workers with exactly.once.source.support=disabled.";
 
+    /** @param values a regular expression */
+    private record Setting(String key, String values) {}
+
+    private static final List<Setting> IMPOSSIBLE = List.of(
+            new Setting("producer.override.acks", "[01]"),
+            new Setting("producer.override.retries", "0"),
+            new Setting("producer.override.max.in.flight.requests.per.connection", "[6-9]|[1-9]\\d+"));
+
     /**
      * Returns the reasons to refuse a configuration. One that names {@code exactly.once.support} expects transactions.
      *
      * @param stored the present configuration, whose settings stay allowed; empty for a new connector
      */
     List<String> find(Map<String, String> config, Map<String, String> stored) {
-        List<String> refusals = new ArrayList<>();
+        List<String> refusals = new ArrayList<>(findImpossible(config));
         if (config.get(SourceConnectorConfig.EXACTLY_ONCE_SUPPORT_CONFIG) != null) {
             return refusals;
         }
@@ -38,6 +46,16 @@ record TransactionConflicts(String group) {
                     + config.get(ConnectorConfig.NAME_CONFIG) + "-*'. Or " + WITHOUT_TRANSACTIONS);
         }
         return refusals;
+    }
+
+    /** A transactional producer does not start with these settings. */
+    private static List<String> findImpossible(Map<String, String> config) {
+        return IMPOSSIBLE.stream()
+                .filter(each -> String.valueOf(config.get(each.key())).strip().matches(each.values()))
+                .map(each -> each.key() + '=' + config.get(each.key())
+                        + " is not possible, because these workers write sources in transactions. Remove it, or "
+                        + WITHOUT_TRANSACTIONS)
+                .toList();
     }
 
     private static boolean toleratesErrors(Map<String, String> config) {

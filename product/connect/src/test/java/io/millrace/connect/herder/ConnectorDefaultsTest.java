@@ -53,6 +53,22 @@ class ConnectorDefaultsTest {
     }
 
     @Test
+    void refusesTheOverridesWithWhichATransactionalProducerCannotStart() {
+        String inFlight = "producer.override.max.in.flight.requests.per.connection";
+
+        assertThat(conflicts.find(Map.of("producer.override.acks", "1", "exactly.once.support", "requested"), Map.of()))
+                .singleElement()
+                .asString()
+                .contains("producer.override.acks=1", "exactly.once.source.support=disabled");
+        assertThat(conflicts.find(Map.of("producer.override.retries", "0", inFlight, "6"), Map.of()))
+                .hasSize(2);
+        assertThat(conflicts.find(
+                        Map.of("producer.override.acks", "-1", "producer.override.retries", "10", inFlight, "5"),
+                        Map.of()))
+                .isEmpty();
+    }
+
+    @Test
     void refusesAUserOfItsOwnWithoutATopicForOffsets() {
         Map<String, String> config = new HashMap<>(Map.of("name", "shop", "producer.override.sasl.jaas.config", "x"));
         assertThat(conflicts.find(config, Map.of())).singleElement().asString().contains("'etl-shop-*'");

@@ -106,6 +106,7 @@ interface Reads {
   };
   flow: { boxes: FlowBox[]; edges: FlowEdge[]; omitted: number; truncated: boolean; missingBrokers: number[] };
   connectors: Rows<ConnectorRow> & { activeWorkers: string[] };
+  'connector-classes': { names: string[] };
   cluster: { brokers: Broker[]; directories: Disk[] };
   moves: {
     planned: number; done: number; active: number; failure: string | null;
@@ -147,7 +148,7 @@ interface Reads {
 interface ProviderTokens { token: string; refreshToken: string; lifetimeMs: number }
 
 type PlainChange = 'logout' | 'create-topic' | 'add-partitions' | 'configure-topic' | 'purge-topic' | 'delete-topic'
-  | 'pause-connector' | 'resume-connector' | 'restart-connector'
+  | 'create-connector' | 'configure-connector' | 'pause-connector' | 'resume-connector' | 'restart-connector'
   | 'configure-group' | 'delete-group' | 'configure-broker' | 'uncordon' | 'cancel-moves' | 'set-user'
   | 'delete-user' | 'remove-acl' | 'set-quota' | 'register-schema';
 
@@ -158,6 +159,7 @@ interface Changes extends Record<PlainChange, object> {
   'sso-end': ProviderTokens;
   'sso-revoke': { revoked: boolean };
   'add-acl': { warning: string | null };
+  'validate-connector': { settings: ConnectorSetting[] };
   'check-schema': { version: number | null; problems: string[] };
   produce: { partition: number; offset: number };
   'send-again': { sent: number; failure?: string; throttled?: boolean };
@@ -167,11 +169,15 @@ interface Changes extends Record<PlainChange, object> {
   drain: Plan;
 }
 
+interface ConnectorSetting {
+  key: string; isRequired: boolean; isImportant: boolean; isSecret: boolean; defaultValue: string; documentation: string; choices: string[]; errors: string[];
+}
+
 interface ConnectorRow {
   workers: string; runningTasks: number; lag: number;
   verdict: { state: string; problem: string; action: string };
   connector: {
-    name: string; type: string; consumerGroup: string;
+    name: string; type: string; consumerGroup: string; config: Values;
     tasks: unknown[]; skipped: { records: number; deadLetters: number }; history: { failedMs: number; lastError: string };
   };
 }

@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
@@ -251,6 +252,95 @@ class ConnectCommandsTest {
                 .body();
     }
 
+    private static HttpResponse<String> post(String change, Map<String, Object> body) throws Exception {
+        URI uri = URI.create("http://127.0.0.1:"
+                + broker.consoleAddress().join().orElseThrow().getPort() + "/api/" + change);
+        return HTTP.send(
+                HttpRequest.newBuilder(uri)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(JSON.writeValueAsString(body)))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    /** The metrics of both workers, as a user who may only describe the cluster gets them. */
+    private static String workerMetrics() {
+        return assertDoesNotThrow(
+                () -> scrape(0, "ann").body() + scrape(1, "ann").body());
+    }
+
+    private static HttpResponse<String> scrape(int worker, String user) throws Exception {
+        return rest(worker, user, "GET /metrics", "", "Accept", "text/plain;version=0.0.4;q=0.5,*/*;q=0.1");
+    }
+
+    @Test
+    void commitsAFilteredTombstoneAtTheEndOfAPartition() throws Exception {
+        Path out = target("tidy");
+        root.run("topic create tidy --partitions 1");
+        Map<String, Object> client = Map.of("bootstrap.servers", address("PLAINTEXT"));
+        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("tidy", "1", "a")).get();
+            producer.send(new ProducerRecord<>("tidy", "1", null)).get();
+        }
+        root.run("connector create " + sink("tidy", "key.converter", "org.apache.kafka.connect.storage.StringConverter")
+                + " --set transforms=drop --set transforms.drop.type=org.apache.kafka.connect.transforms.Filter"
+                + " --set transforms.drop.predicate=gone --set predicates=gone"
+                + " --set predicates.gone.type=org.apache.kafka.connect.transforms.predicates.RecordIsTombstone");
+
+        eventually(() -> assertThat(root.run("connector offsets --json tidy")).contains("\"kafka_offset\":2"));
+        eventually(() -> assertThat(describe("tidy").path("lag").asLong(-1)).isZero());
+        assertThat(describe("tidy").path("state").asText()).isEqualTo("running");
+        assertThat(out).content().hasLineCount(1);
+        assertThat(workerMetrics())
+                .containsOnlyOnce("millrace_worker_connector_state{connector=\"tidy\",state=\"running\"")
+                .containsOnlyOnce("millrace_worker_task_state{connector=\"tidy\",state=\"running\",task=\"0\"")
+                .contains("task_records_read_total{connector=\"tidy\",task=\"0\",workers=\"millrace-connect\"} 2.0");
+        root.run("connector delete tidy");
+    }
+
+    @Test
+    void servesMetricsOnlyToUsersWhoMayDescribeTheCluster() throws Exception {
+        assertThat(scrape(0, "").statusCode()).isEqualTo(401);
+        assertThat(scrape(0, "worker").body()).contains("403", "needs the operation DESCRIBE on the cluster");
+        assertThat(scrape(0, "ann").headers().firstValue("Content-Type").orElseThrow())
+                .contains("text/plain", "version=0.0.4");
+    }
+
+    @Test
+    void consoleValidatesCreatesAndEditsAConnectorWithoutLosingItsPassword() throws Exception {
+        Path out = target("formed");
+        root.run("topic create formed");
+        assertThat(get(broker.consoleAddress().join(), "/api/connector-classes?workers=millrace-connect"))
+                .contains(FileSink.class.getName());
+        var config =
+                (ObjectNode) JSON.readTree(new File(sink("formed", "name", "formed", "pin", PIN, "commits", "maybe")))
+                        .path("config");
+        Map<String, Object> request = Map.of("workers", "millrace-connect", "name", "formed", "config", config);
+
+        String validated = post("validate-connector", request).body();
+        assertThat(validated).contains("\"isSecret\":true").doesNotContain(PIN);
+        assertThat(JSON.readTree(validated).path("settings"))
+                .filteredOn(setting -> !setting.path("errors").isEmpty())
+                .extracting(setting -> setting.path("key").asText())
+                .containsExactly("commits");
+        assertThat(post("create-connector", request).body()).contains("error", "commits");
+
+        config.remove("commits");
+        assertThat(post("create-connector", request).body()).isEqualTo("{}");
+        assertThat(post("create-connector", request).body()).contains("already exists");
+        config.put("pin", "[hidden]2");
+        assertThat(post("configure-connector", request).body()).contains("Write the secret instead");
+        config.put("pin", "[hidden]").put("file", out + "2");
+        assertThat(post("validate-connector", request).statusCode()).isEqualTo(200);
+        assertThat(post("configure-connector", request).body()).isEqualTo("{}");
+
+        eventually(() -> {
+            assertDoesNotThrow(() -> produce("formed", "d")); // the task may still have the first file
+            assertThat(Path.of(out + "2")).exists().content().startsWith("d " + PIN);
+        });
+        root.run("connector delete formed");
+    }
+
     @Test
     void restartsAFailedSinkAndShowsItsStateEverywhereWithoutItsPassword() throws Exception {
         root.run("topic create flaky");
@@ -288,6 +378,9 @@ class ConnectCommandsTest {
         // The other task can take over the partition and write the record before the failed one restarts.
         eventually(() -> assertThat(describe("flaky").path("restarts").asInt()).isPositive());
 
+        eventually(() -> assertThat(workerMetrics())
+                .containsPattern("millrace_worker_connector_restarts_total\\{connector=\"flaky\".*} [1-9]"));
+
         root.run("connector delete flaky");
         assertThat(root.run(ExitCode.NOT_FOUND, "connector restart flaky")).contains("does not exist");
     }
@@ -322,6 +415,7 @@ class ConnectCommandsTest {
 
         assertThat(root.run(ExitCode.FAILED, "connector create " + sink("late", "needs", needed.toString())))
                 .contains("(failed): Cannot start without");
+        eventually(() -> assertThat(workerMetrics()).contains("worker_task_state{connector=\"late\",state=\"failed\""));
         Files.createFile(needed);
         eventually(
                 () -> assertThat(describe("late").path("runningTasks").asInt()).isEqualTo(1));
@@ -374,9 +468,10 @@ class ConnectCommandsTest {
 
     @Test
     void countsTheSkippedRecordsAndDeadLettersOfASink() throws Exception {
+        target("lossy");
         root.run("topic create lossy");
         root.run("connector create " + sink("lossy", "value.converter", "org.apache.kafka.connect.json.JsonConverter")
-                + " --set errors.tolerance=all --set errors.deadletterqueue.topic.name=lossy.dead"
+                + " --set value.converter.schemas.enable=false --set errors.tolerance=all --set errors.deadletterqueue.topic.name=lossy.dead"
                 + " --set errors.deadletterqueue.topic.replication.factor=1"
                 + " --set consumer.override.group.protocol=consumer"); // it refuses a session timeout
         produce("lossy", "no JSON", "nor this");
@@ -387,7 +482,18 @@ class ConnectCommandsTest {
         assertThat(get(broker.consoleAddress().join(), "/api/connectors")).contains("\"deadLetters\":2");
         eventually(() -> assertThat(get(broker.metricsAddress(), "/metrics"))
                 .contains("millrace_connector_dead_letters{connector=\"lossy\",workers=\"millrace-connect\"} 2.0"));
+        produce("lossy", "1");
+        String labels = "_total{connector=\"lossy\",task=\"0\",workers=\"millrace-connect\"} ";
+        eventually(() -> assertThat(workerMetrics())
+                .contains(
+                        "task_records_read" + labels + "3.0",
+                        "task_records_written" + labels + "1.0",
+                        "task_errors" + labels + "2.0",
+                        "task_skipped_records" + labels + "2.0",
+                        "task_dead_letters" + labels + "2.0",
+                        "task_dead_letter_failures" + labels + "0.0"));
         root.run("connector delete lossy");
+        eventually(() -> assertThat(workerMetrics()).doesNotContain("lossy"));
     }
 
     /** The second worker is not the leader, so its requests travel through the cluster. */

@@ -84,6 +84,7 @@ final class ConsoleRoutes {
         get("group", (view, request) -> new GroupsPage(view, history).describe(request));
         get("group-config", (view, request) -> new GroupsPage(view, history).configuration(request));
         get("connectors", (view, request) -> new ConnectorsPage(view).list(request));
+        get("connector-classes", (view, request) -> new ConnectorsPage(view).classes(request));
         get("users", (view, request) -> new UsersPage(view).list(request));
         get("acls", (view, request) -> new AclsPage(view).list(request));
         get("quotas", (view, request) -> new QuotasPage(view).list(request));
@@ -106,6 +107,9 @@ final class ConsoleRoutes {
         post("configure-group", (view, request) -> new GroupsPage(view, history).configure(request));
         post("redrive", (view, request) -> new GroupsPage(view, history).redrive(request));
         post("delete-group", (view, request) -> new GroupsPage(view, history).delete(request));
+        post("validate-connector", (view, request) -> new ConnectorsPage(view).validate(request));
+        post("create-connector", (view, request) -> new ConnectorsPage(view).save(request, ConnectorChange.CREATE));
+        post("configure-connector", (view, request) -> new ConnectorsPage(view).save(request, ConnectorChange.REPLACE));
         post("pause-connector", (view, request) -> new ConnectorsPage(view).change(request, ConnectorChange.PAUSE));
         post("resume-connector", (view, request) -> new ConnectorsPage(view).change(request, ConnectorChange.RESUME));
         post("restart-connector", (view, request) -> new ConnectorsPage(view).change(request, ConnectorChange.RESTART));

@@ -25,6 +25,8 @@ import io.millrace.broker.connector.ChangeConnectorOperation;
 import io.millrace.broker.connector.ConnectorReports;
 import io.millrace.broker.connector.DescribeConnectorOffsetsOperation;
 import io.millrace.broker.connector.DescribeConnectorsOperation;
+import io.millrace.broker.connector.ListConnectorClassesOperation;
+import io.millrace.broker.connector.ValidateConnectorOperation;
 import io.millrace.broker.connector.WorkerRequests;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -59,6 +61,8 @@ final class OperationTable {
         all.add(new CountDeadLettersOperation(shares.deadLetters()));
         all.add(new DescribeConnectorOffsetsOperation(workers));
         all.add(new DescribeConnectorsOperation(connectors));
+        all.add(new ListConnectorClassesOperation(workers));
+        all.add(new ValidateConnectorOperation(workers));
         all.add(new DescribeMovesOperation(log));
         all.add(new DescribeUserGroupsOperation(log, extensions.administrators()));
         all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));

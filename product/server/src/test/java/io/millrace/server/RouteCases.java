@@ -122,7 +122,7 @@ final class RouteCases {
         withoutBody(Port.CONSOLE, "POST .*", "POST /", JSON);
         withoutBody(Port.CONSOLE, "* /api/.*", "GET /api/session?" + "a=b&".repeat(7_000), "");
         for (String page : words("""
-                connectors flow
+                connectors connector-classes flow
                 login-options session overview cluster broker-config moves topics topic-names topic topic-config writers clients changes subjects
                 topic-subjects subject schema groups group group-config users acls quotas throttled""")) {
             withoutBody(
@@ -132,7 +132,7 @@ final class RouteCases {
                     "");
         }
         for (String change : words("""
-                pause-connector resume-connector restart-connector check-schema register-schema
+                pause-connector resume-connector restart-connector validate-connector create-connector configure-connector check-schema register-schema
                 send-again create-topic add-partitions configure-topic purge-topic delete-topic reset-offsets configure-group redrive
                 delete-group configure-broker rebalance drain uncordon set-user delete-user add-acl remove-acl set-quota cancel-moves""")) {
             console(change, 256 * KB, UNKNOWN_FIELD);
@@ -186,7 +186,7 @@ final class RouteCases {
                 AdoptTopic CancelMoves DescribeMoves DiscardUnknownLogs FreeDeletedTopic GiveUpOffsets SetMaintenance RequestMoves AppendMoves PinTopic
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
                 AlterUserGroups DescribeUserGroups
-                ChangeConnector DescribeConnectors DescribeConnectorOffsets
+                ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients
                 Report.damage Report.deleted Report.disks Report.files Report.lag Report.lost_objects Report.memory Report.pins Report.repair
                 Report.store Report.suspect Report.tiered Report.topics Report.traffic Report.unknown Report.writers""")) {

@@ -12,13 +12,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Passes a change to the leader of a group of workers, and waits for its reply. A connector runs code, so this takes an administrator. */
 public final class ChangeConnectorOperation implements Operation<ConnectorChange, Empty> {
-    private static final int BODY_CHARS_MAX = 500_000;
-
     private final WorkerRequests requests;
 
     public ChangeConnectorOperation(WorkerRequests requests) {
@@ -51,26 +48,20 @@ public final class ChangeConnectorOperation implements Operation<ConnectorChange
         String path = WorkerRequests.path(change.name());
         return switch (change.action()) {
             case ConnectorChange.CREATE ->
-                call(
+                WorkerRequests.call(
                         "POST",
                         "connectors?forward=false",
                         RecordJson.write(Map.of("name", change.name(), "config", change.config())));
             case ConnectorChange.REPLACE ->
-                call("PUT", path + "/config?forward=false", RecordJson.write(change.config()));
-            case ConnectorChange.PAUSE, ConnectorChange.RESUME -> call("PUT", path + '/' + change.action(), "");
-            case ConnectorChange.STOP -> call("PUT", path + "/stop?forward=false", "");
-            case ConnectorChange.RESET -> call("DELETE", path + "/offsets?forward=false", "");
-            case ConnectorChange.RESTART -> call("POST", path + "/restart?includeTasks=true&forward=false", "");
-            case ConnectorChange.DELETE -> call("DELETE", path + "?forward=false", "");
+                WorkerRequests.call("PUT", path + "/config?forward=false", RecordJson.write(change.config()));
+            case ConnectorChange.PAUSE, ConnectorChange.RESUME ->
+                WorkerRequests.call("PUT", path + '/' + change.action(), "");
+            case ConnectorChange.STOP -> WorkerRequests.call("PUT", path + "/stop?forward=false", "");
+            case ConnectorChange.RESET -> WorkerRequests.call("DELETE", path + "/offsets?forward=false", "");
+            case ConnectorChange.RESTART ->
+                WorkerRequests.call("POST", path + "/restart?includeTasks=true&forward=false", "");
+            case ConnectorChange.DELETE -> WorkerRequests.call("DELETE", path + "?forward=false", "");
             default -> throw new InvalidRequestException("There is no action '" + change.action() + "' for connectors");
         };
-    }
-
-    private static WorkerCall call(String method, String path, String body) {
-        if (body.length() > BODY_CHARS_MAX) {
-            throw new InvalidConfigurationException(
-                    "The configuration has " + body.length() + " characters, but the limit is " + BODY_CHARS_MAX);
-        }
-        return WorkerCall.of(method, path, Map.of(), body);
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.protocol.operation.RecordJson;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.utils.Utils;
 
 /** Passes a call to the leader of a group of workers, and waits for its reply. The methods block. Safe for any thread. */
 public final class WorkerRequests {
+    private static final int BODY_CHARS_MAX = 500_000;
     private static final int FETCH_WAIT_MS = 500;
     private static final Duration REBALANCE_PAUSE = Duration.ofMillis(200);
 
@@ -36,6 +38,14 @@ public final class WorkerRequests {
         }
         return "connectors/"
                 + URLEncoder.encode(connector, StandardCharsets.UTF_8).replace("+", "%20");
+    }
+
+    static WorkerCall call(String method, String path, String body) {
+        if (body.length() > BODY_CHARS_MAX) {
+            throw new InvalidConfigurationException(
+                    "The configuration has " + body.length() + " characters, but the limit is " + BODY_CHARS_MAX);
+        }
+        return WorkerCall.of(method, path, Map.of(), body);
     }
 
     /**

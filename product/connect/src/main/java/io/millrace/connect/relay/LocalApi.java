@@ -18,6 +18,7 @@ import org.apache.kafka.connect.runtime.rest.RestRequestTimeout;
 import org.apache.kafka.connect.runtime.rest.RestServer;
 import org.apache.kafka.connect.runtime.rest.RestServerConfig;
 import org.apache.kafka.connect.runtime.rest.errors.ConnectExceptionMapper;
+import org.apache.kafka.connect.runtime.rest.resources.ConnectorPluginsResource;
 import org.apache.kafka.connect.runtime.rest.resources.ConnectorsResource;
 import org.apache.kafka.connect.runtime.rest.resources.InternalConnectResource;
 import org.glassfish.jersey.internal.MapPropertiesDelegate;
@@ -35,25 +36,25 @@ public final class LocalApi {
 
     /** @param filter a provider of Jakarta REST, for all requests and responses */
     public LocalApi(Herder herder, WorkerConfig config, RestClient client, Object filter) {
-        this.application =
-                new ApplicationHandler(new ResourceConfig(ConnectorsResource.class, InternalConnectResource.class)
-                        .property(ServerProperties.WADL_FEATURE_DISABLE, true)
-                        .register(new JacksonJsonProvider())
-                        .register(ConnectExceptionMapper.class)
-                        .register(filter)
-                        .register(new AbstractBinder() {
-                            @Override
-                            protected void configure() {
-                                bind(herder).to(Herder.class);
-                                bind(client).to(RestClient.class);
-                                bind(RestServerConfig.forPublic(config.rebalanceTimeout(), config.originals()))
-                                        .to(RestServerConfig.class);
-                                bind(RestRequestTimeout.constant(
-                                                RestServer.DEFAULT_REST_REQUEST_TIMEOUT_MS,
-                                                RestServer.DEFAULT_HEALTH_CHECK_TIMEOUT_MS))
-                                        .to(RestRequestTimeout.class);
-                            }
-                        }));
+        this.application = new ApplicationHandler(new ResourceConfig(
+                        ConnectorsResource.class, ConnectorPluginsResource.class, InternalConnectResource.class)
+                .property(ServerProperties.WADL_FEATURE_DISABLE, true)
+                .register(new JacksonJsonProvider())
+                .register(ConnectExceptionMapper.class)
+                .register(filter)
+                .register(new AbstractBinder() {
+                    @Override
+                    protected void configure() {
+                        bind(herder).to(Herder.class);
+                        bind(client).to(RestClient.class);
+                        bind(RestServerConfig.forPublic(config.rebalanceTimeout(), config.originals()))
+                                .to(RestServerConfig.class);
+                        bind(RestRequestTimeout.constant(
+                                        RestServer.DEFAULT_REST_REQUEST_TIMEOUT_MS,
+                                        RestServer.DEFAULT_HEALTH_CHECK_TIMEOUT_MS))
+                                .to(RestRequestTimeout.class);
+                    }
+                }));
     }
 
     public WorkerCall.Reply answer(WorkerCall call) {

@@ -5,12 +5,14 @@ import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
 import io.millrace.protocol.connector.ConnectorChange;
+import io.millrace.protocol.connector.ConnectorClasses;
 import io.millrace.protocol.connector.ConnectorList;
+import io.millrace.protocol.connector.ConnectorValidation;
 import java.util.Comparator;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
 
-/** Lists the connectors, and pauses, resumes and restarts them. */
+/** Lists the connectors, and creates, edits, pauses, resumes and restarts them. */
 public record ConnectorsPage(ConsoleView view) {
     public JsonObject list(ConsoleRequest request) {
         ConnectorList all = ConnectorList.of(view.operations());
@@ -21,12 +23,38 @@ public record ConnectorsPage(ConsoleView view) {
                 .put("activeWorkers", all.activeWorkers());
     }
 
+    public JsonObject classes(ConsoleRequest request) throws ConsoleException {
+        view.requireOnCluster(AclOperation.DESCRIBE_CONFIGS);
+        var asked = new ConnectorClasses.Request(request.text("workers"));
+        return new JsonObject()
+                .put(
+                        "names",
+                        view.operations().call(ConnectorClasses.TYPE, asked).names());
+    }
+
+    public JsonObject validate(ConsoleRequest request) throws ConsoleException {
+        view.requireOnCluster(AclOperation.ALTER);
+        var asked = new ConnectorValidation.Request(request.text("workers"), request.texts("config"));
+        return new JsonObject()
+                .put(
+                        "settings",
+                        view.operations().call(ConnectorValidation.TYPE, asked).settings());
+    }
+
+    /** The worker puts the stored secrets in the place of unchanged hidden values, and refuses any other hidden value. */
+    public JsonObject save(ConsoleRequest request, String action) throws ConsoleException {
+        view.requireOnCluster(AclOperation.ALTER);
+        return send(request, action, request.texts("config"));
+    }
+
     public JsonObject change(ConsoleRequest request, String action) throws ConsoleException {
         view.requireOnCluster(AclOperation.ALTER);
-        view.operations()
-                .call(
-                        ConnectorChange.TYPE,
-                        new ConnectorChange(request.text("workers"), request.text("name"), action, Map.of()));
+        return send(request, action, Map.of());
+    }
+
+    private JsonObject send(ConsoleRequest request, String action, Map<String, String> config) throws ConsoleException {
+        var change = new ConnectorChange(request.text("workers"), request.text("name"), action, config);
+        view.operations().call(ConnectorChange.TYPE, change);
         return new JsonObject();
     }
 }

@@ -50,6 +50,21 @@ public record ConsoleRequest(Map<String, @Nullable Object> parameters) {
                 .toList();
     }
 
+    /** A parameter that is a JSON object of texts. */
+    public Map<String, String> texts(String name) throws ConsoleException {
+        if (!(parameters.get(name) instanceof Map<?, ?> object)) {
+            throw new ConsoleException("Please send a JSON object for: " + name);
+        }
+        Map<String, String> texts = new HashMap<>();
+        for (Map.Entry<?, ?> field : object.entrySet()) {
+            if (!(field.getValue() instanceof String text)) {
+                throw new ConsoleException("Please send only texts as the values of: " + name);
+            }
+            texts.put(String.valueOf(field.getKey()), text);
+        }
+        return texts;
+    }
+
     public long number(String name, long ifMissing) throws ConsoleException {
         Optional<String> text = find(name);
         try {

@@ -1,5 +1,6 @@
 import { flowAddress } from './address.js';
 import { get, post } from './api.js';
+import { createConnector, editConnector } from './connector-form.js';
 import { h, button, card, heading, link, name, note, tag } from './dom.js';
 import { duration, number } from './format.js';
 import { ask, searchBox } from './forms.js';
@@ -25,14 +26,25 @@ const controls = row => ['paused', 'stopped'].includes(row.verdict.state)
   : [control(row, 'Pause', 'pause-connector', 'It keeps its offsets. Retention can delete the records that wait meanwhile.'), ' ',
     control(row, 'Restart', 'restart-connector', 'The connector and all its tasks start again from their offsets.')];
 
+/** Without DESCRIBE_CONFIGS, a row has no configuration, so saving it would delete the settings. */
+const mayEdit = () => mayOnCluster('ALTER', 'DESCRIBE_CONFIGS');
+
+/** @param {ConnectorRow} row */
+const actions = row => [mayEdit() && row.connector.type !== 'query' && [button('Edit', () => editConnector(row), 'small'), ' '], controls(row)];
+
 /** @param {ConnectorRow} row */
 const boxId = ({ workers, connector }) => connector.consumerGroup ? `group:${connector.consumerGroup}` : `connector:${workers}/${connector.name}`;
 
 /** @param {Page} page @returns {Content} */
 export function connectors(page) {
   const search = searchBox('Search connectors');
-  return [heading('Connectors', search), live(page, async () => {
+  /** @type {string[]} */
+  let groups = [];
+  const create = Object.assign(button('Create connector', () => createConnector(groups), 'primary'), { disabled: true });
+  return [heading('Connectors', search, mayEdit() && create), live(page, async () => {
     const found = await get('connectors', { search: search.value });
+    groups = found.activeWorkers;
+    create.disabled = groups.length === 0;
     const hasSeveralGroups = new Set(found.rows.map(row => row.workers)).size > 1;
     return [
       found.rows.filter(row => row.verdict.problem).slice(0, 10).map(({ connector, verdict }) =>
@@ -45,7 +57,7 @@ export function connectors(page) {
         '#Tasks': row => `${row.runningTasks} of ${row.connector.tasks.length}`,
         '#Lag in records': row => number(row.lag < 0 ? null : row.lag),
         Group: ({ connector }) => connector.consumerGroup ? link('group', connector.consumerGroup) : '–',
-        ...mayOnCluster('ALTER') && { '#Action': controls },
+        ...mayOnCluster('ALTER') && { '#Action': actions },
       }, search.value ? 'No connector has this in its name.' : 'There are no connectors. Create one with: millrace connector create FILE',
       { name: 'sort' })),
       found.activeWorkers.length === 0 && note('No worker is running. Start one with: millrace connect'),

@@ -35,9 +35,9 @@ final class ConnectIT {
         var source = BROKER.broker().home().resolve("source.txt");
         var sink = BROKER.broker().home().resolve("sink.txt");
         append(source, 0);
-        try (var worker = new ConnectWorker(BROKER.broker())) {
-            worker.configure("source", source(source, topic));
-            worker.configure("sink", sink(sink, topic));
+        try (var worker = ConnectWorker.withExactlyOnceSources(BROKER.broker())) {
+            worker.api().configure("source", source(source, topic));
+            worker.api().configure("sink", sink(sink, topic));
             awaitLines(sink, 1);
             append(source, 1);
             worker.killAndRestart();
@@ -47,8 +47,8 @@ final class ConnectIT {
             append(source, 3);
             BROKER.broker().startAgain();
             awaitLines(sink, 4);
-            worker.awaitRunning("source");
-            worker.awaitRunning("sink");
+            worker.api().awaitTask("source", "RUNNING");
+            worker.api().awaitTask("sink", "RUNNING");
         }
         assertThat(clients.readCommitted(topic, 1))
                 .extracting(r -> parseNumber(r.value()))

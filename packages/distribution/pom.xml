@@ -179,6 +179,26 @@
               </execution>
             </executions>
           </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>complete-third-party</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/src/main/assembly/list-older-clients</executable>
+                  <arguments>
+                    <argument>${project.build.directory}/millrace</argument>
+                    <argument>${project.build.directory}/THIRD-PARTY.txt</argument>
+                  </arguments>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
         </plugins>
       </build>
     </profile>
@@ -197,9 +217,30 @@
             </configuration>
             <executions>
               <execution>
+                <phase>prepare-package</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.codehaus.mojo</groupId>
+            <artifactId>exec-maven-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>complete-sbom</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>exec</goal>
+                </goals>
+                <configuration>
+                  <executable>${project.basedir}/src/main/assembly/list-older-clients</executable>
+                  <arguments>
+                    <argument>${project.build.directory}/millrace</argument>
+                    <argument>${project.build.directory}/bom.json</argument>
+                  </arguments>
+                </configuration>
               </execution>
             </executions>
           </plugin>

@@ -1,4 +1,4 @@
-SELECT value.payload.after.product, count(*) AS n
+SELECT value.after.product, count(*) AS n
 FROM "shop.public.orders"
-WHERE value.payload.op IN ('r', 'c') AND value.payload.after.product <> 'sample'
+WHERE value.op IN ('r', 'c') AND value.after.product <> 'sample'
 GROUP BY ALL

@@ -45,7 +45,7 @@ missing_packages() {
   compgen -G '/usr/lib/*/rsyslog/omkafka.so' >/dev/null || echo rsyslog-kafka
   command -v prometheus-alertmanager >/dev/null || echo prometheus-alertmanager
   [ -x /usr/sbin/nginx ] || echo nginx-light
-  [ "$1" != release ] || has_postgres || echo postgresql
+  has_postgres || echo postgresql
   [ "$1" != release ] || command -v firefox-esr >/dev/null || echo firefox-esr
   if can_test_packages; then
     command -v ip >/dev/null || echo iproute2

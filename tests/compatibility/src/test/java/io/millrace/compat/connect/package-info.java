@@ -1,4 +1,4 @@
-/** Kafka Connect in distributed mode, with its file connectors. */
+/** Kafka Connect in distributed mode, with its file connectors, and the records of the included converters. */
 @NullMarked
 package io.millrace.compat.connect;
 

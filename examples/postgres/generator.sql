@@ -23,6 +23,7 @@ CREATE FUNCTION moment() RETURNS timestamp LANGUAGE sql
   AS $$ SELECT timestamp '1900-01-01' + number(0, 73000)::int * interval '1 day' + number(0, 864e8)::float8 * interval '1 microsecond' $$;
 
 -- value is an expression for a random value. added marks the types that the sink gives to a column that it adds to the copy.
+-- The two fixed timestamps do not exist in the time zones of Central Europe and of the United States, whose clocks skip that hour.
 CREATE TABLE types (name text PRIMARY KEY, value text NOT NULL, default_value text NOT NULL, added boolean NOT NULL);
 INSERT INTO types VALUES
   ('boolean',        $$random() < 0.5$$, 'true', true),
@@ -41,7 +42,7 @@ INSERT INTO types VALUES
   ('bytea',          $$'\x' || pick('', '00ff', digits(16), digits(8000))$$, '\x01', false),
   ('date',           $$pick('0001-01-01', '9999-12-31', moment()::text, moment()::text)$$, '2020-02-29', true),
   ('time',           $$moment()$$, '12:30:00', false),
-  ('timestamp',      $$moment()$$, '2020-02-29 12:30:00', true),
+  ('timestamp',      $$pick('2021-03-28 02:30', '2021-03-14 02:30', moment()::text, moment()::text)$$, '2020-02-29 12:30:00', true),
   ('timestamp(3)',   $$moment()$$, '2020-02-29 12:30:00', true),
   ('timestamptz',    $$moment() || pick('+00', '+05:30', '-08')$$, '2020-02-29 12:30:00+00', true),
   ('interval',       $$make_interval(0, number(-30, 30)::int, 0, number(-40, 40)::int, 0, 0, number(-1e11, 1e11) / 1e6)$$, '1 day', false),

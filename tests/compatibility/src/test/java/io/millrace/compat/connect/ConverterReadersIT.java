@@ -77,9 +77,9 @@ final class ConverterReadersIT {
         String times = format == Format.JSON
                 ? "DATE '1970-01-02' + value.day::INT AS next, value.placed AS ms"
                 : "value.day + 1 AS next, epoch_ms(value.placed) AS ms";
-        String query =
-                "SELECT value.id, (value.price * 3)::TEXT AS triple, %s, value.note, value.size, value.tax::TEXT AS tax FROM %s ORDER BY 1";
-        var rows = BROKER.broker().millrace("sql", query.formatted(times, format.topic()), "--json");
+        String query = "SELECT value.id, (value.price * 3)::TEXT AS triple, " + times
+                + ", value.note, value.size, value.tax::TEXT AS tax FROM " + format.topic() + " ORDER BY 1";
+        var rows = BROKER.broker().millrace("sql", query, "--json");
         assertThat(rows.assertSucceeded().out()).isEqualTo("""
                 {"id":1,"triple":"-3703.68","next":"1970-01-01","ms":1709209800123,"note":"Zoë","size":7,"tax":null}
                 {"id":2,"triple":null,"next":null,"ms":null,"note":null,"size":3,"tax":null}

@@ -23,7 +23,7 @@ final class AdvertisedEndpoints {
             endpoints.add(new Endpoint(
                     listener.name(),
                     host(advertised),
-                    port(advertised, bound.get(listener.name())),
+                    port(advertised, listener, bound.get(listener.name())),
                     listener.protocol()));
         }
         return endpoints;
@@ -33,7 +33,11 @@ final class AdvertisedEndpoints {
         return advertised.isWildcard() ? LocalAddress.advertised(advertised.name()) : advertised.host();
     }
 
-    private static int port(ListenerConfig advertised, @Nullable InetSocketAddress bound) {
-        return advertised.port() == 0 && bound != null ? bound.getPort() : advertised.port();
+    /** As in Kafka, port 0 stands for that of the listener, which may not be open yet. */
+    private static int port(ListenerConfig advertised, ListenerConfig listener, @Nullable InetSocketAddress bound) {
+        if (advertised.port() != 0) {
+            return advertised.port();
+        }
+        return bound == null ? listener.port() : bound.getPort();
     }
 }

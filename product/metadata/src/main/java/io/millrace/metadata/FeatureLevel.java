@@ -61,6 +61,9 @@ public final class FeatureLevel {
     /** The controller demotes a broker that is much slower than the others. */
     public static final int SLOW_BROKERS = 11;
 
+    /** A migrated or restored topic names its source. */
+    public static final int TOPIC_ORIGINS = SLOW_BROKERS;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.

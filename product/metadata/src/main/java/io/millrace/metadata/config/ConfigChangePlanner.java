@@ -77,7 +77,7 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
         Map<String, String> set = new TreeMap<>();
         values.forEach((name, value) -> set.put(name, requireValue(name, value)));
         List<String> remove = clientValues(image, resource).keySet().stream()
-                .filter(name -> !set.containsKey(name))
+                .filter(name -> !set.containsKey(name) && !name.equals(TopicConfigs.COPIED_FROM))
                 .sorted()
                 .toList();
         rules.check(set, remove, set);
@@ -213,6 +213,10 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
             }
         }
         TieredTopicRules.check(before, values);
+        if (topicValues.containsKey(TopicConfigs.COPIED_FROM) && image.featureLevel() < FeatureLevel.TOPIC_ORIGINS) {
+            throw new InvalidConfigurationException(
+                    FeatureLevel.tooLowMessage(TopicConfigs.COPIED_FROM, FeatureLevel.TOPIC_ORIGINS, image));
+        }
         topicValues.keySet().stream()
                 .filter(key -> image.featureLevel() < FeatureLevel.SCHEMAS && TopicConfigs.Validation.isKey(key))
                 .findFirst()

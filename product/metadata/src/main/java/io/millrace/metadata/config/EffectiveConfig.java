@@ -111,6 +111,14 @@ public record EffectiveConfig(int brokerId, StaticConfig staticConfig) {
         return describeTopics(image).of(topic);
     }
 
+    /** The key {@link TopicConfigs#COPIED_FROM}, which the other descriptions of a topic leave out. Empty if it is not set. */
+    public Optional<DescribedConfig> describeOrigin(ClusterImage image, String topic) {
+        Map<String, String> ownValues = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+        return TopicConfigs.find(TopicConfigs.COPIED_FROM)
+                .filter(key -> ownValues.containsKey(key.name()))
+                .map(key -> describe(key, ownValues, layers(image), ConfigSource.TOPIC_CONFIG));
+    }
+
     /** Descriptions of several topics, which share memory. */
     public SharedConfigDescriptions describeTopics(ClusterImage image) {
         return descriptions(image, EffectiveConfig::topicKeys, ConfigResource.Type.TOPIC, ConfigSource.TOPIC_CONFIG);
@@ -148,6 +156,7 @@ public record EffectiveConfig(int brokerId, StaticConfig staticConfig) {
     private static Stream<ConfigKey> topicKeys(Map<String, String> ownValues) {
         Stream<ConfigKey> unlisted = ownValues.keySet().stream()
                 .filter(name -> TopicConfigs.catalogue().find(name).isEmpty())
+                .filter(name -> !name.equals(TopicConfigs.COPIED_FROM))
                 .sorted()
                 .flatMap(name -> TopicConfigs.find(name).stream());
         return Stream.concat(TopicConfigs.catalogue().keys().stream(), unlisted);

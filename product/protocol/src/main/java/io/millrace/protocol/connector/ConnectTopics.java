@@ -20,6 +20,21 @@ public final class ConnectTopics {
         return topic.startsWith(PREFIX + "configs");
     }
 
+    /** Whether a topic has the offsets of the source connectors of a group of workers. */
+    public static boolean hasOffsets(String topic) {
+        return topic.startsWith(PREFIX + "offsets");
+    }
+
+    /** Whether a group of workers keeps its configurations, offsets or statuses in a topic. */
+    public static boolean isStorage(String topic) {
+        return hasConfigs(topic) || hasOffsets(topic) || topic.startsWith(PREFIX + "status");
+    }
+
+    /** The topic with the configurations of the group of workers that has this topic of offsets. */
+    public static String configsOf(String offsetsTopic) {
+        return PREFIX + "configs" + offsetsTopic.substring((PREFIX + "offsets").length());
+    }
+
     /** Whether the records of a topic describe running workers, so that they mean nothing in another cluster or at a later time. */
     public static boolean isTransient(String topic) {
         return topic.equals(REPORTS.topic()) || topic.equals(CALLS.topic());

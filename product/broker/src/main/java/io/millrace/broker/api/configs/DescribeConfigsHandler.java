@@ -8,12 +8,14 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.DescribedConfig;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.SharedConfigDescriptions;
+import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.InvalidRequestException;
@@ -25,6 +27,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * DescribeConfigs, versions 1 to 4 (KIP-133, 226, 569, 1000).
@@ -106,7 +109,7 @@ public record DescribeConfigsHandler(int brokerId, MetadataLog metadata, Effecti
         private List<DescribedConfig> describe(DescribeConfigsResource resource) {
             String name = resource.resourceName();
             return switch (ConfigResource.Type.forId(resource.resourceType())) {
-                case TOPIC -> topic(name);
+                case TOPIC -> topic(name, resource.configurationKeys());
                 case BROKER -> brokers.computeIfAbsent(name, id -> broker(image, id));
                 case BROKER_LOGGER -> logger(name);
                 case GROUP -> group(name);
@@ -116,12 +119,15 @@ public record DescribeConfigsHandler(int brokerId, MetadataLog metadata, Effecti
             };
         }
 
-        private List<DescribedConfig> topic(String name) {
+        private List<DescribedConfig> topic(String name, @Nullable List<String> keys) {
             Topic.validate(name);
             if (image.topic(name).isEmpty()) {
                 throw new UnknownTopicOrPartitionException("");
             }
-            return topics.of(name);
+            return keys == null || !keys.contains(TopicConfigs.COPIED_FROM)
+                    ? topics.of(name)
+                    : Stream.concat(topics.of(name).stream(), effective.describeOrigin(image, name).stream())
+                            .toList();
         }
 
         private List<DescribedConfig> group(String name) {

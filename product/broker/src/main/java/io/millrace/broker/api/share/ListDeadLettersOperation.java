@@ -11,6 +11,7 @@ import io.millrace.coordinator.share.delivery.Redrive.Letter;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.protocol.operation.OperationType;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -20,6 +21,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.internals.Topic;
@@ -167,7 +169,8 @@ public record ListDeadLettersOperation(ShareRequests requests)
             var headers = new RecordHeaders(record.headers());
             String topic = text(headers, HEADER_PREFIX + "topic");
             String topicId = text(headers, TOPIC_ID_HEADER);
-            if (topicId.isEmpty()) { // a letter of Apache Kafka or of an older broker
+            // Letters of Apache Kafka and of older brokers have no id. Copied letters have that of another cluster.
+            if (topicId.isEmpty() || sourceIds(topic).contains(topicId)) {
                 topicId = image.topic(topic).map(found -> found.id().toString()).orElse("");
             }
             String partition = text(headers, HEADER_PREFIX + "partition");
@@ -181,6 +184,12 @@ public record ListDeadLettersOperation(ShareRequests requests)
                         .add(new Letter(record.offset(), Long.parseLong(offset)));
             }
             return true;
+        }
+
+        /** The ids of the topics from which a topic was migrated or restored, with the same offsets. */
+        private List<String> sourceIds(String topic) {
+            return TopicOrigin.of(image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic)))
+                    .topicIds();
         }
 
         private static String text(RecordHeaders headers, String name) {

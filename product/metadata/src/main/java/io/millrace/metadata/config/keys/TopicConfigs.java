@@ -29,6 +29,12 @@ public final class TopicConfigs {
     /** Overrides {@code segment.bytes} and has no minimum. Tests of Kafka applications use it to get small segments. */
     public static final String INTERNAL_SEGMENT_BYTES = "internal.segment.bytes";
 
+    /**
+     * Has a {@code TopicOrigin}. It is described only to a request that names it, so that tools neither remove it nor copy it to other
+     * clusters.
+     */
+    public static final String COPIED_FROM = "copied.from";
+
     static final long MINUTE_MS = 60_000;
     static final long HOUR_MS = 60 * MINUTE_MS;
 
@@ -46,13 +52,17 @@ public final class TopicConfigs {
                     .flatMap(List::stream)
                     .toList());
 
-    /** Keys that are described only where they are set: an internal one of Kafka, and those of 2.0 to 3.9 that tools still set. */
+    /** Keys that are described only where they are set: internal ones, and those of 2.0 to 3.9 that tools still set. */
     private static final ConfigCatalogue UNLISTED = new ConfigCatalogue(
             "topic",
             List.of(
                     ConfigKey.topic(INTERNAL_SEGMENT_BYTES, INT, null, ValidValues.any())
                             .doc("Maximum size of a segment file in bytes, instead of segment.bytes and without its"
                                     + " minimum. For tests only."),
+                    ConfigKey.topic(COPIED_FROM, STRING, null, ValidValues.any())
+                            .doc(
+                                    "The ids of the topic and the cluster from which 'millrace migrate' or 'millrace restore'"
+                                            + " has copied this topic."),
                     removed("message.downconversion.enable", BOOLEAN),
                     removed("message.format.version", STRING),
                     removed("message.timestamp.difference.max.ms", LONG)));

@@ -136,6 +136,7 @@ public final class DoctorCommand extends ResultCommand {
                         "The cluster has no such broker. 'millrace cluster status' lists the brokers.");
             }
             ClusterVerdict.run(diagnosis, facts, broker);
+            diagnosis.check("transactions", () -> CopiedTransactionCheck.run(diagnosis, admin, facts, broker));
             if (production) {
                 new ProductionChecks(diagnosis, admin, cluster, unusable).run(facts);
             }

@@ -1,6 +1,7 @@
 package io.millrace.migration;
 
 import java.io.Serial;
+import org.jspecify.annotations.Nullable;
 
 /** A failure of a migration, backup or restore. The message names the cause and the next step. */
 public final class MigrationException extends RuntimeException {
@@ -17,10 +18,10 @@ public final class MigrationException extends RuntimeException {
     }
 
     private final Kind kind;
+    private final boolean concernsOneTopic;
 
     public MigrationException(Kind kind, String message) {
-        super(message);
-        this.kind = kind;
+        this(kind, message, null, false);
     }
 
     public MigrationException(String message) {
@@ -28,8 +29,27 @@ public final class MigrationException extends RuntimeException {
     }
 
     public MigrationException(String message, Throwable cause) {
+        this(Kind.FAILED, message, cause, false);
+    }
+
+    private MigrationException(Kind kind, String message, @Nullable Throwable cause, boolean concernsOneTopic) {
         super(message, cause);
-        this.kind = Kind.FAILED;
+        this.kind = kind;
+        this.concernsOneTopic = concernsOneTopic;
+    }
+
+    /** Creates a failure after which a copy can go on with the other topics. */
+    public static MigrationException ofTopic(String message) {
+        return new MigrationException(Kind.FAILED, message, null, true);
+    }
+
+    /** As {@link #ofTopic(String)}, with a cause. */
+    public static MigrationException ofTopic(String message, Throwable cause) {
+        return new MigrationException(Kind.FAILED, message, cause, true);
+    }
+
+    public boolean concernsOneTopic() {
+        return concernsOneTopic;
     }
 
     public Kind kind() {

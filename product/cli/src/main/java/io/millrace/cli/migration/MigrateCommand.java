@@ -10,6 +10,7 @@ import io.millrace.cli.command.OAuthLocations;
 import io.millrace.cli.command.PropertiesFile;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.formats.registry.HttpRegistryTransport;
+import io.millrace.migration.cluster.ClusterIdentity;
 import io.millrace.migration.live.MigrationRun;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.schemas.ClusterSchemas;
@@ -182,7 +183,8 @@ public final class MigrateCommand extends TransferCommand {
                             + "). Put its security.protocol and login into a file for --from-config.",
                     e);
         }
-        if (await(target.admin().describeCluster().nodes()).stream().anyMatch(sourceBrokers::contains)) {
+        if (await(target.admin().describeCluster().nodes()).stream().anyMatch(sourceBrokers::contains)
+                || ClusterIdentity.read(source.admin()).isSameCluster(ClusterIdentity.read(target.admin()))) {
             throw CliException.usage("--from " + from + " and --bootstrap " + client.bootstrap()
                     + " are the same cluster. Give the address of the new cluster with --bootstrap.");
         }

@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
         header = "Copy a backup, or a restore point in an object store, into a running cluster.",
         description = """
         Restores topics, records with their offsets and timestamps, the offsets of groups, and schemas with their ids.
-        Without --topic it also restores ACLs, quotas and dynamic configuration. It rejects topics that have other records,
+        Without --topic it also restores ACLs, quotas and dynamic configuration. It leaves out topics that have other records,
         and continues where it stopped when you run it again.
 
         A URL is the remote.storage.url of the lost cluster. The target must be a new cluster with the same URL, which no

@@ -410,6 +410,6 @@ class SchemaTransferTest {
         assertThat(target.run(ExitCode.UNREACHABLE, migrate + address)).contains("Cannot reach the schema registry");
         assertThat(target.registry().version("a", 3, false).id()).isEqualTo(100_001);
         assertThat(target.registry().defaultCompatibility()).isEqualTo("FORWARD");
-        assertThat(target.registry().register("b", named("Next"), false)).isEqualTo(100_006);
+        assertThat(target.registry().register("b", named("Next"), false)).isEqualTo(101_006);
     }
 }

@@ -3,7 +3,10 @@ package io.millrace.migration.backup;
 import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.formats.registry.RegistryExport;
+import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
+import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.cluster.ClusterIdentity;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.PolicyReader;
@@ -13,6 +16,7 @@ import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.BatchCounts;
+import io.millrace.migration.records.BatchSource;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.migration.schemas.ClusterSchemas;
@@ -45,15 +49,23 @@ public final class BackupRun {
     public TransferReport save(
             ClusterLogs source, TopicSelection selection, boolean withSchemas, boolean allowIncomplete) {
         try (var writer = new BackupWriter(file)) {
+            await(source.admin().describeCluster().nodes()); // reports a wrong security protocol without retries
+            ClusterIdentity before = RequestRetries.call(() -> ClusterIdentity.read(source.admin()));
             ClusterSnapshot snapshot = snapshot(source, selection);
             // After the offsets are fixed, so that no saved record lacks its schema.
             Optional<RegistryExport<BackupCatalogueV2.SchemaPage>> schemas =
                     withSchemas ? new ClusterSchemas(source).export(writer::saveSchemas, warnings) : Optional.empty();
+            before.replacementIn(RequestRetries.call(() -> ClusterIdentity.read(source.admin())))
+                    .ifPresent(change -> {
+                        throw new MigrationException(
+                                "The cluster " + change + ". No backup was written. Check --bootstrap.");
+                    });
+            BatchSource logs = source.byTopicIds(snapshot.topicIds());
             var saved = new BatchCounts();
             workers.run(
                     "Saving",
                     snapshot.ranges(),
-                    (range, progress) -> writer.save(source, range, saved.andThen(progress)));
+                    (range, progress) -> writer.save(logs, range, saved.andThen(progress)));
             writer.finish(snapshot, schemas.map(RegistryExport::pages).orElse(List.of()));
             var report = new TransferReport("Saved", saved, snapshot, warnings, allowIncomplete);
             schemas.ifPresent(
@@ -73,7 +85,6 @@ public final class BackupRun {
 
     private ClusterSnapshot snapshot(ClusterLogs source, TopicSelection selection) {
         var reader = new SnapshotReader(source, warnings);
-        await(source.admin().describeCluster().nodes()); // reports a wrong security protocol without retries
         List<TopicDefinition> topics = reader.topics(selection);
         ClusterPolicies policies = new PolicyReader(source.admin(), "cluster", selection.isWholeCluster(), warnings)
                 .read(ClusterPolicies.NONE);

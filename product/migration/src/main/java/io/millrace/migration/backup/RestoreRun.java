@@ -6,6 +6,7 @@ import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.StoppedTopics;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
@@ -50,7 +51,14 @@ public final class RestoreRun {
             ClusterSnapshot chosen = all.only(selection.select(all.topicNames()))
                     .with(selection.isWholeCluster() ? all.policies() : ClusterPolicies.NONE);
             var warnings = new TransferWarnings(listener);
-            var copy = new ClusterCopy(backup, target, settings, new PartitionWorkers(listener), warnings);
+            var copy = new ClusterCopy(
+                    backup,
+                    "",
+                    target,
+                    settings,
+                    new PartitionWorkers(listener),
+                    StoppedTopics.individually(),
+                    warnings);
             SchemaImport schemas = SchemaImport.forRestore(target, selection, warnings);
             if (settings.copiesSchemas()) {
                 schemas.check(backup.schemaPages());
@@ -63,9 +71,11 @@ public final class RestoreRun {
                         + " and other systems. If this cluster is only a copy, first delete the topics "
                         + ConnectTopics.PREFIX + "*.");
             }
+            long verified = copy.verify(chosen);
             var report = new TransferReport("Restored", copy.copied(), chosen, warnings, allowIncomplete);
+            report.put("stoppedTopics", warnings.stoppedTopics());
             schemas.addTo(report);
-            report.addVerification(copy.verify(chosen), settings.verifiesAll());
+            report.addVerification(verified, settings.verifiesAll());
             report.add("The backup was " + file);
             report.put("file", file.toString());
             return report;

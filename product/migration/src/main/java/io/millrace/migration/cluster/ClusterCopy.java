@@ -12,13 +12,17 @@ import io.millrace.migration.records.PartitionCopy;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.connector.ConnectTopics;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
@@ -27,24 +31,37 @@ import org.apache.kafka.common.errors.PolicyViolationException;
 /** Brings a Millrace cluster to the state of a snapshot. Each call copies only what is missing. Used by one thread. */
 public final class ClusterCopy {
     private final BatchSource source;
+    private final String sourceId;
+    private final StoppedTopics stopped;
     private final ClusterLogs target;
     private final boolean verifyAll;
     private final PartitionWorkers workers;
     private final TransferWarnings warnings;
     private final TopicCopy topics;
     private final GroupCopy groups;
+    private final OffsetRenewal renewal;
+    private final ConnectorCopy connectors;
     private final PolicyCopy policies;
     private final BatchCounts copied = new BatchCounts();
     private final Map<TopicPartition, PartitionCopy> partitions = new ConcurrentHashMap<>();
     private final Map<String, Long> oldestTimestamps = new ConcurrentHashMap<>();
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
+    /** The partitions that the target is known to have. */
+    private final Set<TopicPartition> prepared = new HashSet<>();
 
+    private final Set<String> handledStops = new HashSet<>();
+
+    /** @param sourceId of the cluster; empty if it is not known */
     public ClusterCopy(
             BatchSource source,
+            String sourceId,
             ClusterLogs target,
             CopySettings settings,
             PartitionWorkers workers,
+            StoppedTopics stopped,
             TransferWarnings warnings) {
+        this.sourceId = sourceId;
+        this.stopped = stopped;
         this.source = source;
         this.target = target;
         this.verifyAll = settings.verifiesAll();
@@ -53,6 +70,8 @@ public final class ClusterCopy {
         this.policies = new PolicyCopy(target.admin(), settings.passwords(), warnings);
         this.topics = new TopicCopy(target.admin(), settings.replicas(), warnings);
         this.groups = new GroupCopy(target.admin(), warnings);
+        this.renewal = new OffsetRenewal(target.admin(), warnings);
+        this.connectors = new ConnectorCopy(source, target, warnings);
     }
 
     /** Groups follow the records that they refer to. Policies come last, because quotas would slow the copy down. */
@@ -66,14 +85,80 @@ public final class ClusterCopy {
                                         .filter(each -> !partitions.containsKey(each))
                                         .toList(),
                                 OffsetSpec.latest())));
-        copyRecords(snapshot);
-        copyStartOffsets(snapshot.ranges());
-        copyGroupsAndPolicies(snapshot);
+        copyRecords(running(snapshot));
+        copyStartOffsets(running(snapshot).ranges());
+        copyGroupsAndPolicies(running(snapshot));
+        connectors.copy(snapshot);
+    }
+
+    /** Reports the topics that have stopped, and leaves them out. */
+    public ClusterSnapshot running(ClusterSnapshot snapshot) {
+        stopped.reasons().forEach((topic, reason) -> {
+            if (!handledStops.contains(topic)) {
+                if (ConnectTopics.isStorage(topic) && topics.exists(topic)) {
+                    connectors.add(topic);
+                } else {
+                    warnings.addStoppedTopic(topic, reason);
+                }
+                handledStops.add(topic);
+            }
+        });
+        return snapshot.without(handledStops);
+    }
+
+    /**
+     * Stops the topics that were replaced on either side, or that have other records behind the copied ones.
+     *
+     * @param snapshot may be later than the one that {@link #copy} has just completed
+     */
+    public void stopChangedTopics(ClusterSnapshot snapshot) {
+        topics.stopReplaced(snapshot.topics(), stopped);
+        List<PartitionRange> ranges = running(snapshot).ranges().stream()
+                .filter(range -> prepared.contains(range.partition()))
+                .toList();
+        Map<TopicPartition, Long> ends =
+                target.offsets(ranges.stream().map(PartitionRange::partition).toList(), OffsetSpec.latest());
+        for (PartitionRange range : ranges) {
+            stopped.attempt(range.partition().topic(), () -> {
+                if (ends.getOrDefault(range.partition(), 0L) > position(range)) {
+                    throw LogComparison.differs(
+                            range.partition(), "a client has written to it at offset " + position(range));
+                }
+                if (range.end() < position(range)) {
+                    throw LogComparison.differs(
+                            range.partition(),
+                            "it ends at offset " + position(range) + ", the source at " + range.end());
+                }
+            });
+        }
+    }
+
+    /** Keeps the offsets of the snapshot's groups from expiring in the target, if it is called often enough. Needs no source. */
+    public void renewOffsets(ClusterSnapshot snapshot) {
+        // The name of a stopped topic may belong to another topic now.
+        renewal.renewIfDue(
+                snapshot.groups(),
+                group -> groups.copiedOffsets(group, partition -> !stopped.contains(partition.topic())));
     }
 
     /** @param check gets the partitions that the target already has, before anything is changed */
     public void copyTopics(ClusterSnapshot snapshot, Consumer<List<TopicPartition>> check) {
-        topics.copy(snapshot.topics(), check);
+        topics.copy(snapshot.topics(), sourceId, stopped, names -> TopicOrigins.read(target.admin(), names), check);
+        prepared.addAll(running(snapshot).partitions());
+        warnOfDeadLetters(running(snapshot));
+    }
+
+    private void warnOfDeadLetters(ClusterSnapshot snapshot) {
+        Set<String> names = snapshot.topics().stream()
+                .filter(TopicDefinition::takesDeadLetters)
+                .map(TopicDefinition::name)
+                .collect(Collectors.toSet());
+        snapshot.ranges().stream()
+                .filter(range ->
+                        range.end() > 0 && names.contains(range.partition().topic()))
+                .forEach(range -> warnings.add("The target does not know which dead letters of "
+                        + range.partition().topic()
+                        + " the source has redriven. A redrive in the target gives those back too."));
     }
 
     public void copyRecords(ClusterSnapshot snapshot) {
@@ -84,12 +169,14 @@ public final class ClusterCopy {
         workers.run(
                 "Copying",
                 missing,
-                (range, progress) -> partitions
-                        .computeIfAbsent(range.partition(), _ -> new PartitionCopy(source, target, range, 0))
-                        .copy(range, copied.andThen((offsets, batches) -> {
-                            noteTimestamps(range.partition().topic(), batches);
-                            progress.advanced(offsets, batches);
-                        })));
+                (range, progress) -> stopped.attempt(
+                        range.partition().topic(),
+                        () -> partitions
+                                .computeIfAbsent(range.partition(), _ -> new PartitionCopy(source, target, range, 0))
+                                .copy(range, copied.andThen((offsets, batches) -> {
+                                    noteTimestamps(range.partition().topic(), batches);
+                                    progress.advanced(offsets, batches);
+                                }))));
     }
 
     public void copyGroupsAndPolicies(ClusterSnapshot snapshot) {
@@ -124,9 +211,7 @@ public final class ClusterCopy {
     }
 
     /**
-     * Lets the copies of partitions continue at their ends in the target.
-     *
-     * @throws MigrationException if one does not end with records of the source
+     * Lets the copies of partitions continue at their ends in the target. Stops the topics that do not end with records of the source.
      */
     public void resume(ClusterSnapshot snapshot, Map<TopicPartition, Long> ends) {
         workers.run(
@@ -134,9 +219,17 @@ public final class ClusterCopy {
                 snapshot.ranges().stream()
                         .filter(range -> ends.containsKey(range.partition()))
                         .toList(),
-                (range, _) -> partitions.put(
-                        range.partition(),
-                        new PartitionCopy(source, target, range, ends.getOrDefault(range.partition(), 0L))));
+                (range, _) -> stopped.attempt(
+                        range.partition().topic(), () -> resume(range, ends.getOrDefault(range.partition(), 0L))));
+    }
+
+    private void resume(PartitionRange range, long end) {
+        var copy = new PartitionCopy(source, target, range, end);
+        if (ConnectTopics.isStorage(range.partition().topic())) {
+            // Workers write without producer ids, so their last record can pass for one that the source has compacted.
+            new LogComparison(source, target).compare(range.until(end), (_, _) -> {});
+        }
+        partitions.put(range.partition(), copy);
     }
 
     private long position(PartitionRange range) {
@@ -175,7 +268,7 @@ public final class ClusterCopy {
         var equal = new AtomicLong();
         workers.run(
                 "Verifying",
-                snapshot.ranges().stream()
+                running(snapshot).ranges().stream()
                         .map(range -> verifyAll ? range : range.from(range.end() - 1))
                         .toList(),
                 (range, progress) -> {
@@ -188,13 +281,15 @@ public final class ClusterCopy {
 
     /** The number of offsets in the snapshot that are not copied. */
     public long lag(ClusterSnapshot snapshot) {
-        return snapshot.ranges().stream()
-                .mapToLong(range -> Math.max(0, range.end() - position(range)))
-                .sum();
+        return connectors.lag(snapshot)
+                + snapshot.ranges().stream()
+                        .filter(range -> !connectors.contains(range.partition().topic()))
+                        .mapToLong(range -> Math.max(0, range.end() - position(range)))
+                        .sum();
     }
 
     public boolean hasCopiedGroups(ClusterSnapshot snapshot) {
-        return groups.hasCopied(snapshot.groups());
+        return groups.hasCopied(running(snapshot).groups());
     }
 
     public BatchCounts copied() {

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 
 /**
  * The state of a source at one time, without the records themselves.
@@ -46,6 +47,19 @@ public record ClusterSnapshot(
 
     public Set<String> topicNames() {
         return topics.stream().map(TopicDefinition::name).collect(Collectors.toSet());
+    }
+
+    public Map<String, Uuid> topicIds() {
+        return topics.stream().collect(Collectors.toMap(TopicDefinition::name, TopicDefinition::id));
+    }
+
+    /** Leaves out some topics, and the offsets of groups in their partitions. */
+    public ClusterSnapshot without(Set<String> names) {
+        return names.isEmpty()
+                ? this
+                : only(topicNames().stream()
+                        .filter(name -> !names.contains(name))
+                        .collect(Collectors.toSet()));
     }
 
     public List<TopicPartition> partitions() {

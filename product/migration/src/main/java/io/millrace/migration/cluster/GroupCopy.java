@@ -7,6 +7,8 @@ import io.millrace.migration.admin.RequestRetries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -38,6 +40,12 @@ final class GroupCopy {
                 warnings.resolve(subject(group));
             }
         }
+    }
+
+    Map<TopicPartition, OffsetAndMetadata> copiedOffsets(String group, Predicate<TopicPartition> filter) {
+        return Optional.ofNullable(copied.get(group))
+                .map(all -> all.only(filter).offsets())
+                .orElse(Map.of());
     }
 
     /** Whether the target has these offsets, or later ones. */

@@ -43,7 +43,7 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
 
     /** @param fallback provides the parts that cannot be read */
     public ClusterPolicies read(ClusterPolicies fallback) {
-        Set<AclBinding> acls = readOr("ACLs", this::acls, fallback.acls());
+        Set<AclBinding> acls = readOr("ACLs", () -> acls(fallback.acls()), fallback.acls());
         return new ClusterPolicies(
                 acls,
                 readOr("quotas", () -> quotas(admin), fallback.quotas()),
@@ -72,11 +72,12 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
         return await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
     }
 
-    private Set<AclBinding> acls() {
+    /** A cluster that has started without its authorizer has not removed its ACLs. */
+    private Set<AclBinding> acls(Set<AclBinding> withoutAuthorizer) {
         try {
             return Set.copyOf(await(admin.describeAcls(AclBindingFilter.ANY).values()));
         } catch (SecurityDisabledException noAuthorizer) {
-            return Set.of();
+            return withoutAuthorizer;
         }
     }
 

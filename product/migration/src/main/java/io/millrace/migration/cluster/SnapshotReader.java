@@ -2,6 +2,8 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
+import io.millrace.metadata.config.TopicOrigin;
+import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.records.ClusterLogs;
@@ -11,7 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
@@ -45,20 +47,22 @@ public final class SnapshotReader {
         });
     }
 
-    /** Leaves out the topics that have been deleted. */
-    public List<TopicDefinition> stillExisting(List<TopicDefinition> topics) {
-        Set<String> names = await(admin.listTopics().names());
-        return topics.stream().filter(topic -> names.contains(topic.name())).toList();
-    }
-
     private List<TopicDefinition> describe(List<String> names, Map<Map<String, String>, Map<String, String>> shared) {
         var descriptions = admin.describeTopics(names).topicNameValues();
         var configs = admin.describeConfigs(
                         names.stream().map(TopicCopy::resource).toList())
                 .values();
-        return names.stream()
+        List<TopicDefinition> topics = names.stream()
                 .map(name ->
                         definition(await(descriptions.get(name)), await(configs.get(TopicCopy.resource(name))), shared))
+                .toList();
+        boolean isMillrace =
+                await(configs.get(TopicCopy.resource(names.getFirst()))).get(TopicConfigs.DURABILITY) != null;
+        Map<String, TopicOrigin> origins = isMillrace ? TopicOrigins.read(cluster.admin(), names) : Map.of();
+        return topics.stream()
+                .map(topic -> Optional.ofNullable(origins.get(topic.name()))
+                        .map(origin -> topic.with(Map.of(TopicConfigs.COPIED_FROM, origin.text())))
+                        .orElse(topic))
                 .toList();
     }
 

@@ -3,6 +3,7 @@ package io.millrace.migration.cluster;
 import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.migration.MigrationException;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -27,9 +29,11 @@ import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
 /** Creates the source's topics in the target, and keeps their partition counts and configurations up to date. */
@@ -41,6 +45,7 @@ final class TopicCopy {
     private final TransferWarnings warnings;
     private final Config defaults;
     private final Map<String, TopicDefinition> copied = new HashMap<>();
+    private final Map<String, Uuid> targetIds = new HashMap<>();
 
     /** Whether the target accepts these values for a new topic. */
     private final Map<Map<String, String>, Boolean> accepted = new HashMap<>();
@@ -92,43 +97,112 @@ final class TopicCopy {
         return new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
     }
 
-    /** @param check gets the partitions that the target already has, before anything is changed */
-    void copy(List<TopicDefinition> topics, Consumer<List<TopicPartition>> check) {
+    /**
+     * @param clusterId of the source; empty if it is not known
+     * @param origins reads those of the target's topics
+     * @param check gets the partitions that the target already has, before anything is changed
+     */
+    void copy(
+            List<TopicDefinition> topics,
+            String clusterId,
+            StoppedTopics stopped,
+            Function<Set<String>, Map<String, TopicOrigin>> origins,
+            Consumer<List<TopicPartition>> check) {
+        stopReplaced(topics, stopped);
         List<TopicDefinition> changed = topics.stream()
-                .filter(topic -> !topic.equals(copied.get(topic.name())))
+                .filter(topic -> !stopped.contains(topic.name()) && !topic.equals(copied.get(topic.name())))
                 .toList();
         if (changed.isEmpty()) {
             return;
         }
-        changed.forEach(this::requireSameId);
-        Map<String, Integer> existing = RequestRetries.call(() -> partitionCounts(changed));
-        check.accept(changed.stream()
-                .flatMap(TopicDefinition::topicPartitions)
-                .filter(each -> each.partition() < existing.getOrDefault(each.topic(), 0))
-                .toList());
+        Map<String, TopicDescription> existing = RequestRetries.call(() -> describe(changed));
+        Map<String, TopicOrigin> present = origins.apply(existing.keySet());
+        List<TopicPartition> partitions = new ArrayList<>();
         for (TopicDefinition topic : changed) {
-            Integer partitions = existing.get(topic.name());
-            if (partitions == null) {
-                await(admin.createTopics(List.of(new NewTopic(topic.name(), Optional.of(topic.partitions()), replicas)
-                                .configs(missingValues(topic, defaults))))
-                        .all());
-            } else {
-                updatePartitions(topic, partitions);
-                updateConfig(topic);
+            TopicDescription found = existing.get(topic.name());
+            if (found != null) {
+                OriginRules.conflict(topic, found.topicId(), present.getOrDefault(topic.name(), TopicOrigin.NONE))
+                        .ifPresentOrElse(
+                                reason -> stopped.stop(topic.name(), reason),
+                                () -> topic.topicPartitions()
+                                        .limit(found.partitions().size())
+                                        .forEach(partitions::add));
             }
-            copied.put(topic.name(), topic);
+        }
+        check.accept(partitions);
+        for (TopicDefinition topic : changed) {
+            stopped.attempt(
+                    topic.name(),
+                    () -> write(
+                            topic,
+                            clusterId,
+                            existing.get(topic.name()),
+                            present.getOrDefault(topic.name(), TopicOrigin.NONE)));
         }
     }
 
-    private void requireSameId(TopicDefinition topic) {
-        if (!copied.getOrDefault(topic.name(), topic).id().equals(topic.id())) {
-            throw new MigrationException(
-                    "Topic " + topic.name()
-                            + " was deleted and created again in the source. Delete it in the target, and run the command again.");
+    private void write(TopicDefinition topic, String clusterId, @Nullable TopicDescription found, TopicOrigin present) {
+        boolean isOriginal = found != null && found.topicId().equals(topic.id());
+        TopicOrigin next = isOriginal ? present : OriginRules.next(topic, clusterId, present);
+        Map<String, String> origin = next.equals(present) || !targetKeepsOrigins()
+                ? Map.of()
+                : Map.of(TopicConfigs.COPIED_FROM, next.text());
+        if (found == null) {
+            Map<String, String> values = missingValues(topic, defaults);
+            values.putAll(origin);
+            var created = new NewTopic(topic.name(), Optional.of(topic.partitions()), replicas).configs(values);
+            targetIds.put(
+                    topic.name(), await(admin.createTopics(List.of(created)).topicId(topic.name())));
+        } else {
+            updatePartitions(topic, found.partitions().size());
+            updateConfig(topic, origin);
+            targetIds.put(topic.name(), found.topicId());
+        }
+        copied.put(topic.name(), topic);
+    }
+
+    /** Warns if it returns false. */
+    private boolean targetKeepsOrigins() {
+        boolean keeps = targetAccepts(Map.of(TopicConfigs.COPIED_FROM, TopicOrigin.NONE.text()));
+        if (!keeps) {
+            warnings.add(
+                    "The target is below feature level " + FeatureLevel.TOPIC_ORIGINS
+                            + ", so it cannot store the ids of the source. A later run recognises topics only by their records, and copied dead letters"
+                            + " cannot be redriven. Raise the level with 'millrace cluster upgrade', and run the command again.");
+        }
+        return keeps;
+    }
+
+    /** Stops the topics that have another id on either side than when they were copied. */
+    void stopReplaced(List<TopicDefinition> topics, StoppedTopics stopped) {
+        Map<String, Uuid> inTarget = copied.isEmpty() ? Map.of() : ClusterIdentity.topicIds(admin);
+        for (TopicDefinition topic : topics) {
+            String name = topic.name();
+            TopicDefinition before = copied.get(name);
+            if (before == null || stopped.contains(name)) {
+                continue;
+            }
+            Uuid id = inTarget.get(name);
+            if (!before.id().equals(topic.id())) {
+                stopped.stop(name, OriginRules.recreated(topic, before.id().toString()));
+            } else if (id == null ? !exists(name) : !id.equals(targetIds.get(name))) {
+                stopped.stop(
+                        name, "Topic " + name + " was deleted in the target. Run the command again to copy it anew.");
+            }
         }
     }
 
-    private Map<String, Integer> partitionCounts(List<TopicDefinition> topics) {
+    /** A broker may not list a new topic yet. Before it denies the topic's configuration, it catches up with the controller. */
+    boolean exists(String topic) {
+        try {
+            await(admin.describeConfigs(List.of(resource(topic))).all());
+            return true;
+        } catch (UnknownTopicOrPartitionException deleted) {
+            return false;
+        }
+    }
+
+    private Map<String, TopicDescription> describe(List<TopicDefinition> topics) {
         Set<String> names = await(admin.listTopics().names());
         return Pieces.of(topics.stream()
                         .map(TopicDefinition::name)
@@ -136,13 +210,12 @@ final class TopicCopy {
                         .toList())
                 .stream()
                 .flatMap(piece -> await(admin.describeTopics(piece).allTopicNames()).values().stream())
-                .collect(Collectors.toMap(
-                        TopicDescription::name, topic -> topic.partitions().size()));
+                .collect(Collectors.toMap(TopicDescription::name, topic -> topic));
     }
 
     private void updatePartitions(TopicDefinition topic, int partitions) {
         if (partitions > topic.partitions()) {
-            throw new MigrationException(
+            throw MigrationException.ofTopic(
                     "Topic " + topic.name() + " has " + partitions + " partitions in the target and "
                             + topic.partitions()
                             + " in the source, so keys would change their partitions. Delete it in the target, or leave it out with --exclude.");
@@ -153,7 +226,7 @@ final class TopicCopy {
         }
     }
 
-    private void updateConfig(TopicDefinition topic) {
+    private void updateConfig(TopicDefinition topic, Map<String, String> origin) {
         ConfigResource resource = resource(topic.name());
         Config present = RequestRetries.call(
                 () -> await(admin.describeConfigs(List.of(resource)).values().get(resource)));
@@ -168,6 +241,7 @@ final class TopicCopy {
                 changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE));
             }
         }
+        values.putAll(origin);
         values.forEach((key, value) -> changes.add(set(key, value)));
         if (!changes.isEmpty()) {
             await(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
@@ -178,6 +252,7 @@ final class TopicCopy {
     Map<String, String> missingValues(TopicDefinition topic, Config present) {
         Map<String, String> values = new TreeMap<>(topic.inherited());
         values.putAll(topic.own());
+        values.remove(TopicConfigs.COPIED_FROM);
         for (ConfigEntry entry : present.entries()) {
             if (entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
                     || !topic.own().containsKey(entry.name())) {

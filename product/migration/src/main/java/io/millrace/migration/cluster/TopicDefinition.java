@@ -29,6 +29,11 @@ public record TopicDefinition(
                 .anyMatch(key -> Boolean.parseBoolean(value(key, "").strip()));
     }
 
+    boolean takesDeadLetters() {
+        return Boolean.parseBoolean(
+                value("errors.deadletterqueue.group.enable", "").strip());
+    }
+
     boolean compacted() {
         return value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }

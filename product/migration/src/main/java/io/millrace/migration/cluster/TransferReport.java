@@ -21,7 +21,9 @@ public final class TransferReport {
             ClusterSnapshot snapshot,
             TransferWarnings warnings,
             boolean allowIncomplete) {
-        failed = !allowIncomplete && !warnings.omissions().isEmpty();
+        List<String> stopped = warnings.stoppedTopics();
+        failed =
+                !stopped.isEmpty() || (!allowIncomplete && !warnings.omissions().isEmpty());
         put("topics", snapshot.topics().size());
         put("partitions", snapshot.ranges().size());
         put("groups", snapshot.groups().size());
@@ -47,7 +49,10 @@ public final class TransferReport {
             add("Incomplete: the numbers above include what these warnings name.");
             warnings.omissions().forEach(omission -> add("  " + omission));
         }
-        if (failed) {
+        if (!stopped.isEmpty()) {
+            add("These topics are not copied completely: " + String.join(", ", stopped)
+                    + ". Correct that and run the command again, or leave them out with --exclude.");
+        } else if (failed) {
             add("Correct that and run the command again, or accept it with --allow-incomplete.");
         }
     }

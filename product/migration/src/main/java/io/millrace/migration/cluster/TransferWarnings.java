@@ -6,6 +6,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Collects the things that were not copied as they are, and reports each of them once. Some of them are omissions: the user
@@ -15,6 +16,8 @@ public final class TransferWarnings {
     private final TransferListener listener;
     private final Set<String> warnings = new LinkedHashSet<>();
     private final Map<String, String> omissionsBySubject = new LinkedHashMap<>();
+
+    private final Set<String> stoppedTopics = new TreeSet<>();
 
     public TransferWarnings(TransferListener listener) {
         this.listener = listener;
@@ -34,6 +37,16 @@ public final class TransferWarnings {
     public void addOmission(String subject, String warning) {
         add(warning);
         omissionsBySubject.put(subject, warning);
+    }
+
+    /** Adds an omission that the user cannot accept with an option. */
+    void addStoppedTopic(String topic, String reason) {
+        stoppedTopics.add(topic);
+        addOmission(reason);
+    }
+
+    public List<String> stoppedTopics() {
+        return List.copyOf(stoppedTopics);
     }
 
     public void resolve(String subject) {

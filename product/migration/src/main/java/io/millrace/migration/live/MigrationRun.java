@@ -1,13 +1,20 @@
 package io.millrace.migration.live;
 
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
+import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.cluster.ClusterCopy;
+import io.millrace.migration.cluster.ClusterIdentity;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.CopySettings;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.cluster.SnapshotReader;
+import io.millrace.migration.cluster.StoppedTopics;
 import io.millrace.migration.cluster.TopicDefinition;
+import io.millrace.migration.cluster.TopicOrigins;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
@@ -17,14 +24,18 @@ import io.millrace.migration.schemas.SchemaImport;
 import io.millrace.migration.schemas.SchemaOrigin;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
 
 /** Runs a migration in rounds, each of which copies a snapshot of the source. Any thread may stop it. */
 public final class MigrationRun {
@@ -33,6 +44,7 @@ public final class MigrationRun {
     /** Topics and policies are read less often than offsets, because they cost the source more. */
     private static final long METADATA_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
 
+    private final ClusterLogs source;
     private final ClusterLogs target;
     private final TopicSelection selection;
     private final CopySettings settings;
@@ -49,6 +61,14 @@ public final class MigrationRun {
     private ClusterSnapshot snapshot = new ClusterSnapshot(List.of(), List.of(), List.of(), ClusterPolicies.NONE);
     private String lastStatus = "";
 
+    /** The ids by which records are fetched. */
+    private final Map<String, Uuid> topicIds = new ConcurrentHashMap<>();
+
+    private final String targetId;
+    private ClusterIdentity identity;
+    private boolean hadTopics;
+    private boolean hasCheckedEarlierCopies;
+
     /** @param schemaOrigin empty to copy no schemas */
     public MigrationRun(
             ClusterLogs source,
@@ -58,7 +78,11 @@ public final class MigrationRun {
             CopySettings settings,
             boolean allowIncomplete,
             TransferListener listener) {
+        this.source = source;
         this.target = target;
+        this.identity = RequestRetries.call(() -> ClusterIdentity.read(source.admin()));
+        this.targetId =
+                RequestRetries.call(() -> await(target.admin().describeCluster().clusterId()));
         this.selection = selection;
         this.settings = settings;
         this.allowIncomplete = allowIncomplete;
@@ -67,7 +91,14 @@ public final class MigrationRun {
         this.workers = new PartitionWorkers(listener);
         this.snapshots = new SnapshotReader(source, warnings);
         this.policies = new PolicyReader(source.admin(), "source", true, warnings);
-        this.copy = new ClusterCopy(source, target, settings, workers, warnings);
+        this.copy = new ClusterCopy(
+                source.byTopicIds(topicIds),
+                identity.clusterId(),
+                target,
+                settings,
+                workers,
+                StoppedTopics.individually(),
+                warnings);
         this.schemaOrigin = schemaOrigin;
         this.schemas = new SchemaImport(target, SchemaImport.Purpose.MIGRATE, warnings);
     }
@@ -87,11 +118,11 @@ public final class MigrationRun {
             snapshot = readAll();
             copySchemas();
             copy.copy(snapshot);
+            copy.renewOffsets(snapshot);
             long verified = copy.verify(snapshot);
             Readiness readiness = readiness(readAll());
             copySchemas();
-            var report = new TransferReport("Copied", copy.copied(), snapshot, warnings, allowIncomplete);
-            schemas.addTo(report);
+            TransferReport report = report();
             report.addVerification(verified, settings.verifiesAll());
             boolean complete = !report.hasFailed();
             report.add(verdict(readiness, complete));
@@ -115,6 +146,9 @@ public final class MigrationRun {
     }
 
     private static String verdict(Readiness readiness, boolean complete) {
+        if (!readiness.stoppedTopics().isEmpty()) {
+            return "Not ready to switch: " + readiness.text() + '.';
+        }
         if (!readiness.isReady()) {
             return "Not ready to switch: " + readiness.text()
                     + ". Stop the clients of the source, and run the command again.";
@@ -132,6 +166,12 @@ public final class MigrationRun {
                 if (tryRound(withMetadata) && withMetadata) {
                     metadataDueNanos = System.nanoTime() + METADATA_INTERVAL_NANOS;
                 }
+                tryRenewingOffsets();
+                if (!selection.isWholeCluster()
+                        && !snapshot.topics().isEmpty()
+                        && warnings.stoppedTopics().containsAll(snapshot.topicNames())) {
+                    break;
+                }
             } while (!stopped.await(
                     Math.max(PAUSE_MS, schemaOrigin.map(SchemaOrigin::pauseMs).orElse(0L)), TimeUnit.MILLISECONDS));
             return stoppedReport();
@@ -145,6 +185,7 @@ public final class MigrationRun {
     private boolean tryRound(boolean withMetadata) {
         try {
             snapshot = withMetadata ? readAll() : readOffsets();
+            requireSameTarget();
             copySchemas();
             copy.copy(snapshot);
             if (withMetadata) {
@@ -160,14 +201,69 @@ public final class MigrationRun {
         }
     }
 
+    /** Also runs while the source does not answer, when the target may have the only offsets. */
+    private void tryRenewingOffsets() {
+        try {
+            requireSameTarget();
+            copy.renewOffsets(snapshot);
+        } catch (RetriableException e) {
+            showOnce("Trying again after a failure: " + e.getMessage(), listener::warning);
+        }
+    }
+
     private ClusterSnapshot readAll() {
-        return snapshots.snapshot(
+        checkClusters();
+        ClusterSnapshot next = confirmed(snapshots.snapshot(
                 snapshots.topics(selection),
-                selection.isWholeCluster() ? policies.read(snapshot.policies()) : ClusterPolicies.NONE);
+                selection.isWholeCluster() ? policies.read(snapshot.policies()) : ClusterPolicies.NONE));
+        SourceRules.requireSomePolicies(hadTopics, snapshot.policies(), next.policies());
+        hadTopics = !identity.topicIds().isEmpty();
+        if (!hasCheckedEarlierCopies) {
+            var origins = TopicOrigins.read(
+                    target.admin(),
+                    RequestRetries.call(() -> await(target.admin().listTopics().names())));
+            SourceRules.checkEarlierCopies(identity, next.topics(), origins).ifPresent(warnings::add);
+            hasCheckedEarlierCopies = true;
+        }
+        return next;
     }
 
     private ClusterSnapshot readOffsets() {
-        return snapshots.snapshot(snapshots.stillExisting(snapshot.topics()), snapshot.policies());
+        checkClusters();
+        return confirmed(snapshots.snapshot(
+                snapshot.topics().stream().filter(identity::has).toList(), snapshot.policies()));
+    }
+
+    /** Offsets and policies are read by address and name. They count only if the ids are still the same afterwards. */
+    private ClusterSnapshot confirmed(ClusterSnapshot read) {
+        checkClusters();
+        for (TopicDefinition topic : read.topics()) {
+            if (identity.topicIds().containsKey(topic.name()) && !identity.has(topic)) {
+                throw new UnknownTopicIdException(
+                        "Topic " + topic.name() + " was created again in the source while it was read");
+            }
+        }
+        topicIds.putAll(read.topicIds());
+        return read;
+    }
+
+    private void checkClusters() {
+        ClusterIdentity now = RequestRetries.call(() -> ClusterIdentity.read(source.admin()));
+        SourceRules.requireSameSource(identity, now);
+        for (TopicDefinition topic : snapshot.topics()) {
+            if (identity.has(topic) && !now.has(topic)) {
+                warnings.add("Topic " + topic.name() + " was deleted in the source. The target keeps its copy.");
+            }
+        }
+        identity = now;
+    }
+
+    private void requireSameTarget() {
+        String now = await(target.admin().describeCluster().clusterId());
+        if (!now.equals(targetId)) {
+            throw new MigrationException("The target is now the cluster " + now + " instead of " + targetId
+                    + ". Check --bootstrap, and run the command again to copy to the new cluster.");
+        }
     }
 
     private void showOnce(String status, Consumer<String> show) {
@@ -177,35 +273,43 @@ public final class MigrationRun {
         }
     }
 
-    private TransferReport stoppedReport() {
+    private TransferReport report() {
         var report = new TransferReport("Copied", copy.copied(), snapshot, warnings, allowIncomplete);
+        report.put("stoppedTopics", warnings.stoppedTopics());
         schemas.addTo(report);
+        return report;
+    }
+
+    private TransferReport stoppedReport() {
+        TransferReport report = report();
         report.add("Stopped. Run the command again to continue, with --once before you switch.");
         report.put("readyToSwitch", false);
         return report;
     }
 
     private Readiness readiness(ClusterSnapshot now) {
-        long open = target.openImportedTransactions(snapshot.partitions()).stream()
+        copy.stopChangedTopics(now);
+        long open = target.openImportedTransactions(copy.running(snapshot).partitions()).stream()
                 .map(ProducerState::producerId)
                 .distinct()
                 .count();
-        return new Readiness(copy.lag(now), open, copy.hasCopiedGroups(now));
+        return new Readiness(copy.lag(now), open, copy.hasCopiedGroups(now), warnings.stoppedTopics());
     }
 
     /** The differences between source and target that prevent the switch. */
-    private record Readiness(long lag, long openTransactions, boolean groupsCopied) {
+    private record Readiness(long lag, long openTransactions, boolean groupsCopied, List<String> stoppedTopics) {
         boolean isReady() {
-            return lag == 0 && openTransactions == 0 && groupsCopied;
+            return lag == 0 && openTransactions == 0 && groupsCopied && stoppedTopics.isEmpty();
         }
 
         String text() {
             return String.format(
-                    Locale.ROOT,
-                    "lag %,d, open transactions %d, group offsets %s",
-                    lag,
-                    openTransactions,
-                    groupsCopied ? "up to date" : "behind");
+                            Locale.ROOT,
+                            "lag %,d, open transactions %d, group offsets %s",
+                            lag,
+                            openTransactions,
+                            groupsCopied ? "up to date" : "behind")
+                    + (stoppedTopics.isEmpty() ? "" : ", stopped topics " + String.join(", ", stoppedTopics));
         }
     }
 }

@@ -24,6 +24,7 @@ import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
@@ -60,6 +61,11 @@ public final class ClusterAdmin extends ForwardingAdmin implements OperationClie
             broker = node;
             return reply;
         });
+    }
+
+    /** Sends a request that Kafka's admin client cannot build, and that any broker answers. Makes one attempt. */
+    public AbstractResponse sendToAny(AbstractRequest.Builder<?> request) {
+        return clients.send(clients.connectToAny(brokers()), request);
     }
 
     /** A client that sends each call once, to this broker. */

@@ -21,8 +21,10 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
+import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
@@ -47,17 +49,34 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
     /** The last version of both Fetch and Produce with topic names. Brokers before Kafka 2.8 have no topic ids. */
     private static final short VERSION = 12;
 
+    private static final short FETCH_BY_ID_VERSION = 13;
+
     /** After so many empty responses, fetches give the broker more time to read. */
     private static final int SHORT_FETCHES = 3;
 
     private final ClusterAdmin admin;
     private final RequestClients clients;
+    private final Map<String, Uuid> topicIds;
     private final Map<TopicPartition, Node> leaders = new ConcurrentHashMap<>();
 
     /** @param properties for Kafka's admin client */
     public ClusterLogs(Map<String, Object> properties) {
-        this.admin = new ClusterAdmin(properties);
+        this(new ClusterAdmin(properties), Map.of());
+    }
+
+    private ClusterLogs(ClusterAdmin admin, Map<String, Uuid> topicIds) {
+        this.admin = admin;
         this.clients = admin.clients();
+        this.topicIds = topicIds;
+    }
+
+    /**
+     * Returns a source that fetches by topic id, so that it does not read another topic that has taken a name.
+     *
+     * @param ids by name. The caller may add to a concurrent map later
+     */
+    public BatchSource byTopicIds(Map<String, Uuid> ids) {
+        return new ClusterLogs(admin, ids);
     }
 
     public ClusterAdmin admin() {
@@ -128,14 +147,14 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
                 LargeBatchPermits.reserve(e.bytes);
             } catch (CorruptRecordException e) {
                 // The retries have made a leader of Millrace check this place, and have waited for a repair.
-                throw new MigrationException(
+                throw MigrationException.ofTopic(
                         e.getMessage() + ". Repair it ('millrace cluster verify'; with Kafka, elect a replica with an"
                                 + " intact log), or leave the topic out with --exclude.",
                         e);
             } catch (OffsetOutOfRangeException e) {
                 rest = wanted.from(startOffset(range.partition())); // retention has deleted records meanwhile
                 if (rest.equals(wanted)) {
-                    throw new MigrationException(
+                    throw MigrationException.ofTopic(
                             range.partition() + " no longer has offset " + wanted.start()
                                     + ": its log was truncated or created again. Run the command again.",
                             e);
@@ -210,15 +229,22 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
         var request = LeaderClient.fetchRequest(
                         Map.of(range.partition(), range.start()), LargeBatchPermits.READ_BYTES, waitMs)
                 .setMinBytes(1);
+        Uuid topicId = topicIds.getOrDefault(range.partition().topic(), Uuid.ZERO_UUID);
+        request.topics().getFirst().setTopicId(topicId);
+        short latest = topicId.equals(Uuid.ZERO_UUID) ? VERSION : FETCH_BY_ID_VERSION;
         var response = (FetchResponse) clients.send(
                 leader,
                 new BuiltRequest(
-                        ApiKeys.FETCH, ApiKeys.FETCH.oldestVersion(), version -> new FetchRequest(request, version)));
+                        ApiKeys.FETCH,
+                        ApiKeys.FETCH.oldestVersion(),
+                        latest,
+                        version -> new FetchRequest(request, version)));
         requireNone(response.error(), range.partition(), null);
-        var data = LeaderClient.results(response.data()).get(range.partition());
-        if (data == null) {
+        var results = LeaderClient.results(response.data());
+        if (results.isEmpty()) {
             return new Fetched(List.of(), false);
         }
+        var data = results.firstEntry().getValue();
         requireNone(Errors.forCode(data.errorCode()), range.partition(), null);
         return new Fetched(
                 RawBatches.split(LeaderClient.records(data), range.until(Long.MAX_VALUE)),
@@ -234,7 +260,8 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
         var records = Map.of(partition.partition(), MemoryRecords.readableRecords(batches));
         var request = LeaderClient.produceRequest(partition.topic(), records, clients.timeoutMs())
                 .setAcks(RecordImport.ACKS);
-        var builder = new BuiltRequest(ApiKeys.PRODUCE, VERSION, version -> new ProduceRequest(request, version));
+        var builder =
+                new BuiltRequest(ApiKeys.PRODUCE, VERSION, VERSION, version -> new ProduceRequest(request, version));
         return atLeader(partition, leader -> {
             var result = LeaderClient.onlyResult(((ProduceResponse) clients.send(leader, builder)).data());
             Errors error = Errors.forCode(result.errorCode());
@@ -262,7 +289,15 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
     private <T> T atLeader(TopicPartition partition, Function<Node, T> request) {
         if (!leaders.containsKey(partition)) {
             String topic = partition.topic();
-            await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic)).partitions().stream()
+            TopicDescription described =
+                    await(admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+            Uuid expected = topicIds.getOrDefault(topic, Uuid.ZERO_UUID);
+            if (!expected.equals(Uuid.ZERO_UUID) && !expected.equals(described.topicId())) {
+                throw MigrationException.ofTopic(
+                        "Topic " + topic + " was deleted and created again while it was read: its id is now "
+                                + described.topicId() + " instead of " + expected + ". Run the command again.");
+            }
+            described.partitions().stream()
                     .filter(info -> info.leader() != null && !info.leader().isEmpty())
                     .forEach(info -> leaders.put(new TopicPartition(topic, info.partition()), info.leader()));
         }
@@ -288,8 +323,9 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
     private static final class BuiltRequest extends AbstractRequest.Builder<AbstractRequest> {
         private final Function<Short, AbstractRequest> inVersion;
 
-        BuiltRequest(ApiKeys key, short oldestVersion, Function<Short, AbstractRequest> inVersion) {
-            super(key, oldestVersion, VERSION);
+        BuiltRequest(
+                ApiKeys key, short oldestVersion, short latestVersion, Function<Short, AbstractRequest> inVersion) {
+            super(key, oldestVersion, latestVersion);
             this.inVersion = inVersion;
         }
 

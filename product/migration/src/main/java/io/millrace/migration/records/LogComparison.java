@@ -28,10 +28,10 @@ public final class LogComparison {
         this.target = target;
     }
 
-    static MigrationException differs(TopicPartition partition, String reason) {
-        return new MigrationException(partition + " in the target is not a copy of the source: " + reason
-                + ". If its producers have moved already, leave the topic out with --exclude "
-                + partition.topic() + ". To copy it again, first delete it in the target.");
+    public static MigrationException differs(TopicPartition partition, String reason) {
+        return MigrationException.ofTopic(partition + " in the target is not a copy of the source: " + reason
+                + ". If its producers have moved already, or if the source has lost records, keep it, and leave it out with --exclude "
+                + partition.topic() + ". Otherwise delete it in the target to copy it again.");
     }
 
     /**

@@ -8,6 +8,7 @@ import io.millrace.migration.TransferListener;
 import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.StoppedTopics;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.ClusterLogs;
@@ -90,7 +91,8 @@ public final class PointRestore {
     private TransferReport restore(PointSource source, CopySettings settings, Optional<RestoreOrigin> earlier) {
         PointSummary point = source.point().summary();
         ClusterSnapshot snapshot = source.snapshot(options.selection()).withTopicConfig(options.topicConfig());
-        var copy = new ClusterCopy(source, logs, settings, workers, warnings);
+        var copy = new ClusterCopy(
+                source, point.clusterId().toString(), logs, settings, workers, StoppedTopics.never(), warnings);
         boolean wasComplete = earlier.filter(RestoreOrigin::complete).isPresent();
         RestoreOrigin begun = origin(point, wasComplete, !wasComplete);
         target.recordOrigin(begun, true);

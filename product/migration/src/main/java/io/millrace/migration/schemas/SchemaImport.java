@@ -29,7 +29,7 @@ public final class SchemaImport {
             "Correct that and run the command again, or leave the schemas out with --no-schemas.";
     private static final JsonMapper JSON = new JsonMapper();
 
-    /** The source may have assigned further ids after it was saved, and clients and other systems still have them. */
+    /** The source may have assigned further ids after it was last read, and clients and other systems still have them. */
     private static final int SKIPPED_IDS = 1_000;
 
     private final RegistryClient target;
@@ -101,15 +101,7 @@ public final class SchemaImport {
     }
 
     public void restore(List<SavedPage> pages) {
-        long highestId = 0;
-        for (SavedPage page : pages) {
-            ObjectNode parsed = parse(read(page));
-            highestId = Math.max(highestId, parsed.path("highestId").asInt());
-            add(parsed);
-        }
-        if (highestId > 0 && highestId < Integer.MAX_VALUE / 2) {
-            add(JSON.createObjectNode().put("highestId", highestId + SKIPPED_IDS));
-        }
+        pages.forEach(page -> add(read(page)));
     }
 
     private static String read(SavedPage page) {
@@ -126,6 +118,18 @@ public final class SchemaImport {
     }
 
     void add(ObjectNode page) {
+        int highestId = Math.max(
+                page.path("highestId").asInt(),
+                page.path("versions")
+                        .valueStream()
+                        .mapToInt(entry -> entry.path("id").asInt())
+                        .max()
+                        .orElse(0));
+        if (highestId > 0 && highestId < Integer.MAX_VALUE / 2) {
+            page.put(
+                    "highestId",
+                    highestId + SKIPPED_IDS); // in the same write, so that an interruption cannot separate them
+        }
         JsonNode result = send(purpose == Purpose.RESTORE_TOPICS ? "?keepExisting=true" : "", page);
         result.path("warnings").forEach(warning -> warnings.add(warning.asText()));
         added += result.path("imported").asLong();

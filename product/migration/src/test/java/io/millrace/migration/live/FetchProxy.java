@@ -23,6 +23,8 @@ final class FetchProxy implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private volatile UnaryOperator<MemoryRecords> change = records -> records;
 
+    private volatile int brokerPort;
+
     FetchProxy() throws IOException {}
 
     String address() {
@@ -34,14 +36,23 @@ final class FetchProxy implements AutoCloseable {
     }
 
     void forwardTo(String broker) {
-        Thread.ofVirtual().start(() -> serve(Utils.getPort(broker)));
+        switchTo(broker);
+        Thread.ofVirtual().start(this::serve);
     }
 
-    private void serve(int port) {
+    /** Closes each connection to another broker at its next request. */
+    void switchTo(String broker) {
+        brokerPort = Utils.getPort(broker);
+    }
+
+    private void serve() {
         try (Socket client = listener.accept();
-                Socket broker = acceptNextAndConnect(port)) {
+                Socket broker = acceptNextAndConnect()) {
             while (true) {
                 ByteBuffer request = ByteBuffer.wrap(read(client));
+                if (broker.getPort() != brokerPort) {
+                    return;
+                }
                 write(broker, request.array());
                 byte[] response = read(broker);
                 write(
@@ -53,9 +64,9 @@ final class FetchProxy implements AutoCloseable {
         }
     }
 
-    private Socket acceptNextAndConnect(int port) throws IOException {
-        Thread.ofVirtual().start(() -> serve(port));
-        return new Socket(InetAddress.getLoopbackAddress(), port);
+    private Socket acceptNextAndConnect() throws IOException {
+        Thread.ofVirtual().start(this::serve);
+        return new Socket(InetAddress.getLoopbackAddress(), brokerPort);
     }
 
     private byte[] changed(byte[] response, short version) {

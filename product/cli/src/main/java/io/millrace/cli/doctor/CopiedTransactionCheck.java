@@ -38,7 +38,7 @@ final class CopiedTransactionCheck {
                 .filter(each -> Collections.disjoint(each.inSync(), facts.unreachable()))
                 .filter(each -> broker == null || each.replicas().contains(broker))
                 .map(PartitionFacts::id)
-                .sorted(Comparator.comparing(TopicPartition::topic).thenComparing(TopicPartition::partition))
+                .sorted(Comparator.comparing(TopicPartition::topic).thenComparingInt(TopicPartition::partition))
                 .toList();
         List<OpenTransaction> open;
         try {

@@ -37,6 +37,14 @@ public record TopicSelection(List<String> included, List<String> excluded) {
         return selected;
     }
 
+    /** Drops the included patterns that match none of the names, unless that would drop all. */
+    public TopicSelection withoutUnmatched(Set<String> names) {
+        List<String> matching = included.stream()
+                .filter(pattern -> names.stream().anyMatch(matcher(pattern)))
+                .toList();
+        return matching.isEmpty() ? this : new TopicSelection(matching, excluded);
+    }
+
     private static Predicate<String> matcher(String pattern) {
         return Pattern.compile(Arrays.stream(pattern.strip().split("\\*+", -1))
                         .map(Pattern::quote)

@@ -213,8 +213,12 @@ public final class MigrationRun {
 
     private ClusterSnapshot readAll() {
         checkClusters();
+        // A topic that is deleted during the run does not end it.
+        TopicSelection present = snapshot.topics().isEmpty()
+                ? selection
+                : selection.withoutUnmatched(identity.topicIds().keySet());
         ClusterSnapshot next = confirmed(snapshots.snapshot(
-                snapshots.topics(selection),
+                snapshots.topics(present),
                 selection.isWholeCluster() ? policies.read(snapshot.policies()) : ClusterPolicies.NONE));
         SourceRules.requireSomePolicies(hadTopics, snapshot.policies(), next.policies());
         hadTopics = !identity.topicIds().isEmpty();

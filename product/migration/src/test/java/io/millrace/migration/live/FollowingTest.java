@@ -49,21 +49,22 @@ import org.junit.jupiter.api.io.TempDir;
 class FollowingTest {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    /** Follows all topics on its own thread, which runs an action between the first round and the second. */
+    /** Follows topics on its own thread, which runs an action between the first round and the second. */
     private static final class Follower implements TransferListener, AutoCloseable {
         private final List<String> messages = new CopyOnWriteArrayList<>();
         private final FutureTask<?> action;
         private final MigrationRun run;
         private final FutureTask<TransferReport> report;
 
-        Follower(ClusterLogs source, MigrationBroker target, Callable<?> afterFirstRound) throws Exception {
+        Follower(ClusterLogs source, MigrationBroker target, List<String> topics, Callable<?> afterFirstRound)
+                throws Exception {
             action = new FutureTask<>(afterFirstRound);
             var settings = new CopySettings(Optional.empty(), Map.of(), false, false);
             run = new MigrationRun(
                     source,
                     Optional.empty(),
                     target.logs(),
-                    new TopicSelection(List.of(), List.of()),
+                    new TopicSelection(topics, List.of()),
                     settings,
                     true,
                     this);
@@ -137,7 +138,7 @@ class FollowingTest {
                 lost.produce("orders", "a");
                 addPolicies(address.admin());
 
-                try (var follower = new Follower(address, target, () -> {
+                try (var follower = new Follower(address, target, List.of(), () -> {
                     proxy.switchTo(empty.bootstrap());
                     return null;
                 })) {
@@ -156,10 +157,11 @@ class FollowingTest {
     void stopsOnlyTheTopicsThatWereWrittenToOrCreatedAgain(@TempDir Path data) throws Exception {
         try (var source = new MigrationBroker(data.resolve("source"), Map.of());
                 var target = new MigrationBroker(data.resolve("target"), Map.of())) {
-            for (String topic : List.of("healthy", "busy", "idle", "reborn", "dropped", "gone")) {
+            List<String> topics = List.of("healthy", "busy", "idle", "reborn", "dropped", "gone");
+            for (String topic : topics) {
                 source.produce(topic, "a");
             }
-            try (var follower = new Follower(source.logs(), target, () -> {
+            try (var follower = new Follower(source.logs(), target, topics, () -> {
                 target.produce("busy", "stray");
                 target.produce("idle", "stray");
                 source.produce("busy", "b");

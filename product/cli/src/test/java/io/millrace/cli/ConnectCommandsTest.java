@@ -43,6 +43,7 @@ import java.util.function.Supplier;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.admin.UserScramCredentialUpsertion;
@@ -295,6 +296,20 @@ class ConnectCommandsTest {
                 .containsOnlyOnce("millrace_worker_connector_state{connector=\"tidy\",state=\"running\"")
                 .containsOnlyOnce("millrace_worker_task_state{connector=\"tidy\",state=\"running\",task=\"0\"")
                 .contains("task_records_read_total{connector=\"tidy\",task=\"0\",workers=\"millrace-connect\"} 2.0");
+
+        root.run("connector stop tidy");
+        eventually(() -> assertThat(root.run("group describe connect-tidy")).containsIgnoringCase("empty"));
+        try (Admin admin = Admin.create(client)) {
+            admin.createPartitions(Map.of("tidy", NewPartitions.increaseTo(2)))
+                    .all()
+                    .get();
+        }
+        try (var producer = new KafkaProducer<>(client, new StringSerializer(), new StringSerializer())) {
+            producer.send(new ProducerRecord<>("tidy", 1, "2", "b")).get();
+        }
+        eventually(() -> assertThat(describe("tidy").path("lag").asLong())
+                .as("without a commit in the partition")
+                .isOne());
         root.run("connector delete tidy");
     }
 

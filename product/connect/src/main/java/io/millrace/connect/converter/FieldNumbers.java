@@ -1,11 +1,13 @@
 package io.millrace.connect.converter;
 
-import com.google.protobuf.DescriptorProtos.DescriptorProto;
-import com.google.protobuf.DescriptorProtos.FieldDescriptorProto;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.millrace.formats.protobuf.ProtobufSchema;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -13,17 +15,35 @@ import java.util.stream.Stream;
  * never used again: a consumer with one fixed schema would read one column as another. Pure.
  */
 final class FieldNumbers {
+    /** Those of a new message. */
+    static final Earlier NONE = new Earlier(Map.of(), 0);
+
     private final List<Integer> numbers = new ArrayList<>();
     private int highest;
 
-    /** @param earlier has no fields if the message is new */
-    FieldNumbers(List<String> names, DescriptorProto earlier) {
-        Map<String, Integer> known = earlier.getFieldList().stream()
-                .collect(Collectors.toMap(FieldDescriptorProto::getName, FieldDescriptorProto::getNumber));
-        known.values().forEach(number -> highest = Math.max(highest, number));
-        earlier.getReservedRangeList().forEach(range -> highest = Math.max(highest, range.getEnd() - 1));
+    /** @param byName by the names of Connect's fields, because the name in the message can depend on the other fields */
+    record Earlier(Map<String, Integer> byName, int highest) {
+        static Earlier of(ProtobufSchema file, Descriptor message) {
+            Map<String, Integer> byName = new HashMap<>();
+            for (FieldDescriptor field : message.getFields()) {
+                byName.put(
+                        file.metaParameters(field).getOrDefault(SchemaAttributes.FIELD_NAME, field.getName()),
+                        field.getNumber());
+            }
+            IntStream reserved =
+                    message.toProto().getReservedRangeList().stream().mapToInt(range -> range.getEnd() - 1);
+            return new Earlier(
+                    byName,
+                    IntStream.concat(reserved, message.getFields().stream().mapToInt(FieldDescriptor::getNumber))
+                            .max()
+                            .orElse(0));
+        }
+    }
+
+    FieldNumbers(List<String> names, Earlier earlier) {
+        highest = earlier.highest();
         for (String name : names) {
-            Integer number = known.get(name);
+            Integer number = earlier.byName().get(name);
             numbers.add(number == null ? ++highest : number);
         }
     }

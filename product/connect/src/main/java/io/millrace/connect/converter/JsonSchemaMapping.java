@@ -72,22 +72,44 @@ final class JsonSchemaMapping {
 
     /** Whether a struct would lack properties that another part of the schema adds. */
     private static boolean declaresPropertiesTwice(JsonNode part) {
-        Stream<JsonNode> additions = Stream.concat(
-                Stream.of(part.path("then"), part.path("else")),
-                Stream.of("oneOf", "anyOf", "dependentSchemas", "dependencies")
-                        .flatMap(keyword -> part.path(keyword).valueStream()));
-        return part.has("allOf")
-                || (part.has("properties")
-                        && (part.has("$ref")
-                                || part.has("patternProperties")
-                                || additions.anyMatch(each -> each.has("properties") || each.has("$ref"))));
+        if (part.has("allOf")) {
+            return true;
+        }
+        boolean hasAdditions = additions(part).anyMatch(JsonSchemaMapping::declaresProperties);
+        if (part.has("$ref")) {
+            return hasAdditions || part.has("properties");
+        }
+        return part.has("properties")
+                && (hasAdditions
+                        || part.has("patternProperties")
+                        || (!part.path("properties").isEmpty()
+                                && (!part.path("additionalProperties").isEmpty()
+                                        || !part.path("unevaluatedProperties").isEmpty())));
     }
 
-    /** An object without named properties is a map if it allows others explicitly. */
+    private static Stream<JsonNode> additions(JsonNode part) {
+        return Stream.concat(
+                        Stream.of(part.path("then"), part.path("else")),
+                        Stream.of("allOf", "oneOf", "anyOf", "dependentSchemas", "dependencies")
+                                .flatMap(keyword -> part.path(keyword).valueStream()))
+                .filter(JsonNode::isObject);
+    }
+
+    private static boolean declaresProperties(JsonNode part) {
+        return Stream.of("properties", "patternProperties", "$ref").anyMatch(part::has)
+                || additions(part).anyMatch(JsonSchemaMapping::declaresProperties);
+    }
+
+    /** An object without named properties is a map, unless it allows no others, or a converter has declared it. */
     private static boolean isStruct(JsonNode part) {
         JsonNode others = part.path("additionalProperties");
-        return part.has("properties")
-                && !(part.path("properties").isEmpty() && (others.isObject() || others.asBoolean()));
+        if (!part.path("properties").isObject()) {
+            return false;
+        }
+        return !part.path("properties").isEmpty()
+                || (others.isMissingNode()
+                        ? part.has(JsonPayloadWriter.INDEX)
+                        : others.isBoolean() && !others.asBoolean());
     }
 
     private Schema referenced(JsonNode document, String reference, boolean isOptional) {
@@ -164,6 +186,10 @@ final class JsonSchemaMapping {
                     !property.getValue().has(JsonPayloadWriter.INDEX) && !required.contains(property.getKey());
             struct.field(property.getKey(), map(document, property.getValue(), mayBeAbsent));
         }
+        required.stream()
+                .distinct()
+                .filter(name -> struct.field(name) == null)
+                .forEach(name -> struct.field(name, JSON_TEXT));
         return struct;
     }
 

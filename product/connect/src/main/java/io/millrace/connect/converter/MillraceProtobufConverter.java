@@ -5,7 +5,7 @@ import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
-import java.util.List;
+import java.util.Map;
 import org.apache.kafka.connect.data.Schema;
 
 /** Converts keys or values to and from Protobuf. */
@@ -16,7 +16,7 @@ public class MillraceProtobufConverter extends RegistryConverter {
 
     @Override
     final PayloadWriter writer(Schema schema, ConverterSettings settings) throws InvalidSchemaException {
-        return new ProtobufPayloadWriter(schema, List.of());
+        return new ProtobufPayloadWriter(schema, Map.of());
     }
 
     @Override

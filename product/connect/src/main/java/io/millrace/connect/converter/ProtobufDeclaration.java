@@ -1,7 +1,6 @@
 package io.millrace.connect.converter;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.TextFormat;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -28,15 +27,15 @@ final class ProtobufDeclaration {
     private final List<String> messages = new ArrayList<>();
     private final String packageName;
 
-    private final List<DescriptorProto> earlier;
+    private final Map<String, FieldNumbers.Earlier> earlier;
 
-    private ProtobufDeclaration(String packageName, List<DescriptorProto> earlier) {
+    private ProtobufDeclaration(String packageName, Map<String, FieldNumbers.Earlier> earlier) {
         this.earlier = earlier;
         this.packageName = packageName;
     }
 
     /** @param earlier the messages of the version that this one follows */
-    static String of(Schema schema, List<DescriptorProto> earlier) {
+    static String of(Schema schema, Map<String, FieldNumbers.Earlier> earlier) {
         boolean isStruct = schema.type() == Schema.Type.STRUCT;
         String name = isStruct ? fullName(schema) : UNNAMED;
         var file = new ProtobufDeclaration(name.substring(0, Math.max(name.lastIndexOf('.'), 0)), earlier);
@@ -93,11 +92,7 @@ final class ProtobufDeclaration {
                 "message " + name + " {\n  option (confluent.message_meta) = " + meta(params) + ";\n");
         List<String> identifiers = TypeNames.identifiers(fields);
         var numbers = new FieldNumbers(
-                identifiers,
-                earlier.stream()
-                        .filter(each -> each.getName().equals(name))
-                        .findFirst()
-                        .orElse(DescriptorProto.getDefaultInstance()));
+                fields.stream().map(Field::name).toList(), earlier.getOrDefault(name, FieldNumbers.NONE));
         for (Field field : fields) {
             text.append("  ")
                     .append(field(name, field, identifiers.get(field.index()), numbers.of(field.index())))

@@ -1,7 +1,6 @@
 package io.millrace.connect.converter;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.DescriptorProtos.DescriptorProto;
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
@@ -18,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.ConnectSchema;
 import org.apache.kafka.connect.data.Schema;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +30,7 @@ final class ProtobufPayloadWriter implements PayloadWriter {
     private final SchemaSource source;
     private final Descriptor rootType;
 
-    ProtobufPayloadWriter(Schema schema, List<DescriptorProto> earlier) throws InvalidSchemaException {
+    ProtobufPayloadWriter(Schema schema, Map<String, FieldNumbers.Earlier> earlier) throws InvalidSchemaException {
         root = schema;
         source = new SchemaSource(SchemaType.PROTOBUF, ProtobufDeclaration.of(schema, earlier));
         try {
@@ -48,14 +48,13 @@ final class ProtobufPayloadWriter implements PayloadWriter {
 
     @Override
     public PayloadWriter following(ParsedSchema latest) throws InvalidSchemaException {
+        var file = (ProtobufSchema) latest;
         try {
             return new ProtobufPayloadWriter(
                     root,
-                    ((ProtobufSchema) latest)
-                            .message(FIRST_MESSAGE)
-                            .getFile()
-                            .toProto()
-                            .getMessageTypeList());
+                    file.message(FIRST_MESSAGE).getFile().getMessageTypes().stream()
+                            .collect(Collectors.toMap(
+                                    Descriptor::getName, message -> FieldNumbers.Earlier.of(file, message))));
         } catch (SchemaMismatchException withoutMessages) {
             return this;
         }

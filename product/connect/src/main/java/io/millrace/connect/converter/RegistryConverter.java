@@ -227,7 +227,7 @@ public abstract class RegistryConverter implements Converter {
                         ? "Allow it for the worker's user with: millrace acl add --subject"
                         : "Check " + HttpRegistryTransport.USER_INFO + ", and the permissions of that user";
             case RegistryErrorException.INCOMPATIBLE_SCHEMA ->
-                "If its consumers can handle the change, lower the subject's level with: millrace schema compatibility";
+                "If its consumers can handle the change, lower the subject's level with: millrace schema compatibility SUBJECT --set NONE";
             default -> "Check " + urlKey() + ", and the mode of the registry";
         };
         return new ConnectException(

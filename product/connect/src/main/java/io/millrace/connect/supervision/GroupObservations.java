@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.MemberDescription;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.slf4j.Logger;
@@ -81,6 +82,35 @@ public final class GroupObservations {
         }
     }
 
+    /** Counts the offsets of the partitions that the brokers do not report, because no task has them and none has committed in them. */
+    private long neverCommitted(Reader reader, List<LagRow> rows) {
+        Set<TopicPartition> reported = rows.stream()
+                .map(row -> new TopicPartition(row.topic(), row.partition()))
+                .collect(Collectors.toSet());
+        List<String> topics = AdminResponses.await(admin.listTopics().names()).stream()
+                .filter(reader.topics())
+                .toList();
+        List<TopicPartition> others =
+                AdminResponses.await(admin.describeTopics(topics).allTopicNames()).values().stream()
+                        .flatMap(topic -> topic.partitions().stream()
+                                .map(each -> new TopicPartition(topic.name(), each.partition())))
+                        .filter(partition -> !reported.contains(partition))
+                        .toList();
+        return others.isEmpty()
+                ? 0
+                : Math.max(0, -sum(others, OffsetSpec.earliest()) + sum(others, OffsetSpec.latest()));
+    }
+
+    private long sum(List<TopicPartition> partitions, OffsetSpec spec) {
+        return AdminResponses.await(
+                        admin.listOffsets(partitions.stream().collect(Collectors.toMap(each -> each, _ -> spec)))
+                                .all())
+                .values()
+                .stream()
+                .mapToLong(found -> found.offset())
+                .sum();
+    }
+
     /** The brokers' lag leaves out transaction markers and aborted records, which a comparison of offsets would count for ever. */
     private Progress read(Reader reader) {
         try {
@@ -91,7 +121,9 @@ public final class GroupObservations {
                             .toList();
             boolean isKnown = !rows.isEmpty() && rows.stream().allMatch(row -> row.lag() >= 0);
             return new Progress(
-                    isKnown ? rows.stream().mapToLong(LagRow::lag).sum() : ConnectorReport.UNKNOWN,
+                    isKnown
+                            ? rows.stream().mapToLong(LagRow::lag).sum() + neverCommitted(reader, rows)
+                            : ConnectorReport.UNKNOWN,
                     rows.stream()
                             .filter(row -> row.lag() > 0 || row.isLeftOut())
                             .collect(Collectors.toMap(

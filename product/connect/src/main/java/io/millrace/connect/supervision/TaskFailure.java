@@ -13,20 +13,23 @@ record TaskFailure(int task, TaskRun run, String error, boolean isOutage) {
     private static final String EXCEPTION = "(?:Caused by: )?(?:[\\w$.]++: ){0,10}?";
 
     /**
-     * A timeout or a reset of an open connection is no outage: the other system may have taken the records. Words behind a quote or a bracket
-     * can be those of a refused record.
+     * A timeout or a reset of an open connection is no outage: the other system may have taken the records. Words count only in the exception of
+     * a driver, and not behind a quote or a bracket, where they can be those of a refused record.
      */
     private static final Pattern OUTAGE = Pattern.compile(
             EXCEPTION
                     + "(?:java\\.net\\.(?:Connect|UnknownHost|NoRouteToHost)Exception"
                     + "|[\\w.]*(?:ConnectTimeout|NoSuchFile|(?:SQL(?:Non)?Transient|JDBC)Connection)Exception"
                     + "|[\\w.]*kafka\\.common\\.errors\\.(?:Timeout|NotEnoughReplicas\\w*|ProducerFenced|InvalidProducerEpoch|InvalidTxnState)Exception"
-                    + "|[\\w$.]++: [^'\"(\\[{=]{0,200}(?i:connection refused|connect timed out|service unavailable|database system is ))");
+                    + "|[\\w$.]*(?:SQL|IO|Socket|Http\\w*|Retriable)Exception: [^'\"(\\[{=]{0,200}(?i:connection refused|connect timed out|service unavailable|database system is ))");
 
     /** The other system has seen the records. Its message can quote any text, even a stack trace. */
     private static final Pattern REFUSED_RECORD = Pattern.compile(
             EXCEPTION
-                    + "[\\w.]*(?:BatchUpdate|SQLData|SQLIntegrityConstraintViolation|\\bConstraintViolation|hibernate\\.exception\\.Data)Exception");
+                    + "[\\w.]*(?:BatchUpdate|SQLData|SQLIntegrityConstraintViolation|\\bConstraintViolation|\\.Data|NumberFormat)Exception");
+
+    /** The first line of an exception. A cause follows a stack frame, which further lines of a message do not. */
+    private static final Pattern HEADING = Pattern.compile("(?:\\A|\\n\\t[^\\n]*+\\n(?=Caused by: ))([^\\n]*+)");
 
     /** @param trace with the names of all exceptions, which are all that Kafka Connect keeps of them */
     static TaskFailure of(int task, TaskRun run, String error, String trace) {
@@ -34,7 +37,9 @@ record TaskFailure(int task, TaskRun run, String error, boolean isOutage) {
     }
 
     private static boolean names(String trace, Pattern exception) {
-        return trace.lines().anyMatch(line -> exception.matcher(line).lookingAt());
+        return HEADING.matcher(trace)
+                .results()
+                .anyMatch(line -> exception.matcher(line.group(1)).lookingAt());
     }
 
     /** Whether the run may have written records that the next one writes again. */

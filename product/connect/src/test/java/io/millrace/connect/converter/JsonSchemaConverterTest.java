@@ -71,6 +71,12 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'type': 'object', 'properties': {'x': {}}, 'oneOf': [{'properties': {'y': {}}}]",
                 "'type': 'object', 'properties': {'x': {}}, 'if': {}, 'then': {'properties': {'y': {}}}",
                 "'type': 'object', 'properties': {'x': {}}, 'patternProperties': {'^y': {}}",
+                "'type': 'object', 'properties': {'x': {}}, 'oneOf': [{'allOf': [{'properties': {'y': {}}}]}]",
+                "'type': 'object', 'properties': {'x': {}}, 'if': false, 'else': {'if': {}, 'then': {'properties': {'y': {}}}}",
+                "'$ref': '#/$defs/a', '$defs': {'a': {'type': 'object', 'properties': {'x': {}}}}, 'oneOf': [{'properties': {'y': {}}}]",
+                "'type': 'object', 'properties': {'x': {}}, 'additionalProperties': {'type': 'integer'}",
+                "'type': 'object', 'properties': {'x': {}}, 'required': ['y']",
+                "'type': 'object', 'properties': {}",
                 "'type': 'object', 'properties': {}, 'additionalProperties': true"
             })
     void keepsPropertiesThatAnotherPartOfTheSchemaDeclares(String keywords) throws IOException {

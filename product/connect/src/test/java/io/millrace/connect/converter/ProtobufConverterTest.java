@@ -93,7 +93,10 @@ class ProtobufConverterTest extends ConverterContract {
                 List.of("id", "phone"),
                 List.of("id"),
                 List.of("city", "id"),
-                List.of("city", "id"));
+                List.of("city", "id"),
+                List.of("id", "a b"),
+                List.of("id", "a b", "a_b"),
+                List.of("id", "a-b", "a b", "a_b"));
         List<byte[]> records = new ArrayList<>();
         for (List<String> columns : versions) {
             SchemaBuilder schema = SchemaBuilder.struct().name("Customer");
@@ -103,7 +106,7 @@ class ProtobufConverterTest extends ConverterContract {
             records.add(write("customers", row.schema(), row));
         }
 
-        assertThat(registry.versions("customers-value", false)).hasSize(4);
+        assertThat(registry.versions("customers-value", false)).hasSize(7);
         for (byte[] ofReader : records) {
             for (byte[] record : records) {
                 byte[] withReadersSchema = record.clone();

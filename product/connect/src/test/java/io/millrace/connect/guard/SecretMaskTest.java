@@ -29,6 +29,15 @@ class SecretMaskTest {
             http.headers                      | Authorization: Bearer ${env:A}    | Authorization: Bearer ${env:A}
             http.url                          | https://h/p?api_key=abc&a=b       | https://h/p?api_key=[hidden]&a=b
             blob.url                          | https://h/p?sv=1&sig=abc          | https://h/p?sv=1&sig=[hidden]
+            http.headers                      | [{"name":"Authorization","value":"Bearer abc"}] | [{"name":"Authorization","value":[hidden]}]
+            body                              | {'password': 'abc'}               | {'password': [hidden]}
+            body                              | {"credentials":{"key":"abc"}}     | {"credentials":[hidden]}
+            body                              | {"api_keys":["abc"],"pwd":123}    | {"api_keys":[hidden],"pwd":[hidden]}
+            body                              | {"a":"{\\"password\\":\\"b c\\"}"} | {"a":"{\\"password\\":[hidden]}"}
+            body                              | <password>abc</password>          | <password>[hidden]</password>
+            body                              | password: abc                     | password: [hidden]
+            http.url                          | https://0123456789abcdef@h/       | https://[hidden]@h/
+            http.url                          | https://h?password=${env:A}abc    | https://h?password=[hidden]
             http.headers                      | X-Auth-Token: abc                 | X-Auth-Token: [hidden]
             http.headers                      | {"X-Auth-Token":"abc"}            | {"X-Auth-Token":[hidden]}
             sasl.jaas.config                  | M required password="${env:A}" pin="1"; | [hidden]
@@ -67,6 +76,9 @@ class SecretMaskTest {
             bootstrap.servers    | my-token:9092
             query                | SELECT id FROM users u WHERE token='abcd' AND u.password=v.password
             query                | /* nightly */ SELECT a FROM t WHERE reset_token=1
+            filter               | status=1 AND token=7
+            pipeline             | [{"$match":{"token":"ETH"}},{"$project":{"password":0}}]
+            http.url             | https://h/p?page_token=first
             query.suffix         | AND token=3
             table.map            | authorization:auth_v1,orders:orders_v1
             renames              | access-token:tok,api_key:k

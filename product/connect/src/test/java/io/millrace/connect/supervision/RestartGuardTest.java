@@ -2,12 +2,17 @@ package io.millrace.connect.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.net.ConnectException;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.runtime.rest.entities.ConnectorOffset;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RestartGuardTest {
     private static final long HOUR_MS = 3_600_000;
@@ -36,6 +41,7 @@ class RestartGuardTest {
             true  | false | a.HttpException: 503 Service Unavailable             | false
             true  | false | a.SQLException: too long: "Connection refused"       | true
             true  | false | a.SQLException: bad row (java.net.ConnectException)  | true
+            true  | false | a.ConnectException: too long: up Connection refused  | true
             """)
     void expectsARepetitionOnlyOfRecordsThatMayHaveArrived(boolean had, boolean stored, String trace, boolean repeats) {
         assertThat(TaskFailure.of(0, new TaskRun(1, true, had, stored), "", trace)
@@ -43,13 +49,28 @@ class RestartGuardTest {
                 .isEqualTo(repeats);
     }
 
-    @Test
-    void takesNoStackTraceInARefusedRowForAnOutage() {
-        String trace =
-                "java.sql.BatchUpdateException: INSERT INTO logs VALUES ('Failed\nCaused by: java.net.ConnectException\n') was aborted";
-
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "java.sql.BatchUpdateException: VALUES ('Failed\n\tat a.B.c\nCaused by: java.net.ConnectException\n') was aborted",
+                "a.Failure\n\tat a.B.c\nCaused by: a.errors.DataException: Failed\n\tat a.B.c\nCaused by: java.net.ConnectException",
+                "a.Failure: too long: request failed\njava.net.ConnectException: x\n\tat a.B.c",
+                "a.Failure: too long: request failed\nCaused by: java.net.ConnectException: x\n\tat a.B.c"
+            })
+    void takesNoStackTraceInARefusedRowForAnOutage(String trace) {
         assertThat(TaskFailure.of(0, new TaskRun(1, true, true, false), "", trace)
                         .mayRepeat())
+                .isTrue();
+    }
+
+    @Test
+    void findsAnOutageAmongTheCauses() {
+        var trace = new StringWriter();
+        new IllegalStateException("two\nlines", new IOException("failed", new ConnectException()))
+                .printStackTrace(new PrintWriter(trace));
+
+        assertThat(TaskFailure.of(0, new TaskRun(1, true, true, false), "", trace.toString())
+                        .isOutage())
                 .isTrue();
     }
 

@@ -119,7 +119,7 @@ public record ConnectorVerdict(String state, String problem, String action) {
                 : new ConnectorVerdict(
                         NO_WORKER,
                         "A part of it has not run for " + Amounts.duration(history.unchangedMs()) + '.',
-                        "Read the log of the workers. The tasks of a lost worker wait for scheduled.rebalance.max.delay.ms.");
+                        "Read the log of the workers: its start may be waiting for another system. The tasks of a lost worker wait for scheduled.rebalance.max.delay.ms.");
     }
 
     /** Workers refuse a value that is no number. */

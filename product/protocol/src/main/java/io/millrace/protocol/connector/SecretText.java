@@ -36,7 +36,7 @@ public final class SecretText {
     private static final String USER = "(?:://[^/:@\\s]{0,200}:|jdbc:oracle:\\w{1,10}:[^/@\\s]{1,200}/)"
             + "(?<user>[^/\\s]{1,1000}|(?![\\d" + BLANK + "]++[/,;?])[^@\\s]{1,1000})@";
 
-    private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|" + BLANK + '+';
+    private static final String QUOTED = "\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|\\\\\"[^\"]*\"|" + BLANK + "++(?!\\w)";
     private static final String PARAMETER = "(?<parameter>" + QUOTED + "|\\{[^}]*}|[^&;\\s]+)";
     private static final String NAME =
             "(?:password|passwd|pwd|secret|token|(?:account|access|api|private|subscription)[_-]?key)";
@@ -44,14 +44,16 @@ public final class SecretText {
 
     /** Outside of a list of headers, {@code api_key:id} can be a pair of names, and {@code my-token:8080} a host. */
     private static final String CERTAIN_HEADER = "authorization[:=](?=" + SCHEME + ")|(?:authorization|" + NAME
-            + ")\" ?:" + "|(?:authorization|api_key|-" + NAME + "|apikey|api-key): |\\bx-[\\w-]{0,50}?" + NAME + ':';
+            + "|credential)s?\\\\?[\"'] ?:|\"authorization\", ?\"value\" ?:|\\bpassword: "
+            + "|(?:authorization|api_key|-" + NAME + "|apikey|api-key): |\\bx-[\\w-]{0,50}?" + NAME + ':';
 
     /** The password in a URL, a connection string, JSON or an HTTP header. */
     private static final Pattern EMBEDDED = embedded(CERTAIN_HEADER);
 
     private static final Pattern IN_HEADERS = embedded(CERTAIN_HEADER + "|authorization[:=]|" + NAME + ':');
 
-    private static final Pattern SQL_KEY = Pattern.compile("(?i)(.*[._])?(where|where.clause|condition|query.suffix)");
+    private static final Pattern SQL_KEY =
+            Pattern.compile("(?i)(.*[._])?(where|where.clause|condition|query.suffix|filter|pipeline)");
     private static final Pattern SQL = Pattern.compile(
             "(?is)\\s*+(?:(?:--[^\\n]*+|/\\*.{0,1000}?\\*/)\\s*+){0,50}+\\(?\\s*+"
                     + "(?:select\\s|from\\s|call\\s|with\\s.*\\sas\\s*\\(|(?:insert|merge)\\s+into\\s|update\\s.*\\sset\\s|delete\\s+from\\s)");
@@ -65,8 +67,10 @@ public final class SecretText {
     private SecretText() {}
 
     private static Pattern embedded(String header) {
-        return Pattern.compile("(?i)" + USER + "|(?:" + NAME + "=|\\bsig=|\\bpassword = )" + PARAMETER
-                + "|(?:" + header + ") ?+(?:" + SCHEME + ")?+(?<header>" + QUOTED + "|[^,|&;\\s]+)"
+        return Pattern.compile("(?i)" + USER + "|https?://(?<token>[\\w-]{16,1000})@|<" + NAME + ">(?<element>[^<]++)"
+                + "|(?:(?<!page_|page)" + NAME + "=|\\bsig=|\\bpassword = )" + PARAMETER
+                + "|(?:" + header + ") ?+(?:" + SCHEME + ")?+(?<header>" + QUOTED
+                + "|\\[[^\\]]*+]|\\{[^}]*+}|[^,|&;\\s]+?(?=[}\\]]{0,20}+(?![^,|&;\\s])))"
                 + "|cookie\"? ?: ?+(?<cookies>" + QUOTED + "|[^,|\\n]+)");
     }
 

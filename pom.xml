@@ -36,6 +36,7 @@
     <module>product/rest</module>
     <module>product/server</module>
     <module>product/migration</module>
+    <module>product/standby</module>
     <module>product/sql</module>
     <module>product/connect</module>
     <module>product/cli</module>
@@ -194,6 +195,11 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-migration</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-standby</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -68,6 +68,10 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
+      <artifactId>millrace-standby</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
       <artifactId>millrace-sql</artifactId>
     </dependency>
     <!-- The launcher adds its jars for 'millrace connect' only. -->

@@ -57,7 +57,8 @@ class LayersTest {
             entry("registry", List.of("broker", "http", "formats")),
             entry("console", List.of("network", "http", "formats")),
             entry("rest", List.of("network", "http", "formats")),
-            entry("server", List.of("console", "rest", "registry", "monitoring")),
+            entry("server", List.of("console", "rest", "registry", "monitoring", "standby")),
+            entry("standby", List.of("broker", "migration")),
             entry("migration", List.of("remote", "formats")),
             entry("sql", List.of("protocol", "formats")),
             entry("connect", List.of("monitoring", "migration")),
@@ -225,7 +226,7 @@ class LayersTest {
         slices().matching("io.millrace.(**)").should().beFreeOfCycles().check(CLASSES);
     }
 
-    /** The broker does not use Kafka's clients, except for two enums that are part of the protocol. */
+    /** The broker uses Kafka's clients only as a standby, except for two enums that are part of the protocol. */
     @Test
     void onlyToolsUseKafkaClients() {
         noClasses()
@@ -233,6 +234,7 @@ class LayersTest {
                 .resideOutsideOfPackages(
                         packages("cli"),
                         packages("migration"),
+                        packages("standby"),
                         packages("sql"),
                         packages("connect"),
                         packages("server.embedded"))

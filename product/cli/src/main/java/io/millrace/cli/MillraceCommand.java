@@ -20,6 +20,7 @@ import io.millrace.cli.log.LogCommand;
 import io.millrace.cli.migration.BackupCommand;
 import io.millrace.cli.migration.MigrateCommand;
 import io.millrace.cli.migration.RestoreCommand;
+import io.millrace.cli.migration.StandbyCommand;
 import io.millrace.cli.quota.QuotaCommand;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.ProduceCommand;
@@ -58,6 +59,7 @@ import picocli.CommandLine.Option;
             ExportCommand.class,
             ApplyCommand.class,
             MigrateCommand.class,
+            StandbyCommand.class,
             BackupCommand.class,
             RestoreCommand.class,
             LogCommand.class,

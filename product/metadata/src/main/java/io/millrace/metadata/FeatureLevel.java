@@ -61,6 +61,9 @@ public final class FeatureLevel {
     /** The controller demotes a broker that is much slower than the others. */
     public static final int SLOW_BROKERS = 11;
 
+    /** A cluster can be the standby of another, or its primary. */
+    public static final int STANDBY = SLOW_BROKERS;
+
     /** A migrated or restored topic names its source. */
     public static final int TOPIC_ORIGINS = SLOW_BROKERS;
 

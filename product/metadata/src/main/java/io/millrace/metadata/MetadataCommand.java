@@ -11,9 +11,12 @@ import io.millrace.metadata.remote.RemotePartition;
 import io.millrace.metadata.remote.RemoteTopic;
 import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
+import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.StandbyLink;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.Uuid;
@@ -290,6 +293,13 @@ public sealed interface MetadataCommand {
      * @param timeMs the present time
      */
     record SetMaintenance(int brokerId, boolean inMaintenance, long timeMs) implements MetadataCommand {}
+
+    /** Changes the link of a standby and the marks of its topics together. It is refused unless all are as expected. */
+    record ChangeStandby(Optional<StandbyLink> expected, Optional<StandbyLink> link, List<MarkChange> topics)
+            implements MetadataCommand {}
+
+    /** Has no effect on a topic that has been deleted. */
+    record MarkChange(Uuid topicId, CopyMark expected, CopyMark mark) {}
 
     /**
      * Deletes a topic so that {@link RestoreTopic} can bring it back. {@link DeleteTopic} then discards it for good.

@@ -1,7 +1,7 @@
 package io.millrace.replication;
 
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.replication.follower.RecordKeeper;
 import io.millrace.storage.AppendOutcome;
@@ -14,6 +14,7 @@ import io.millrace.storage.PartitionLog;
 import java.nio.charset.StandardCharsets;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -28,7 +29,7 @@ import org.slf4j.event.Level;
  * gone on without this replica, and has given the offsets to other records. Neither side may be lost, so an operator decides.
  * Also copies an outdated compacted log before it is fetched again, unless two other replicas are complete.
  */
-record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, MetadataLog metadata)
+record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Supplier<ClusterImage> images)
         implements RecordKeeper {
     private static final Logger LOG = LoggerFactory.getLogger(ConflictingRecords.class);
 
@@ -37,10 +38,11 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Meta
         TopicIdPartition id = log.partition();
         long from = Math.max(offset, log.localStartOffset());
         long end = log.end().offset();
-        boolean isConflict = reason == Reason.CONFLICT;
-        boolean mayDelete = isConflict
-                ? ElectionSettings.of(metadata.image(), id.topic()).uncleanElections()
-                : hasTwoOtherCopies(id);
+        boolean mayDelete = switch (reason) {
+            case CONFLICT -> ElectionSettings.of(images.get(), id.topic()).uncleanElections();
+            case OUTDATED -> hasTwoOtherCopies(id);
+            case REWIND -> false;
+        };
         if (from >= end || mayDelete) {
             return CompletableFuture.completedFuture(null);
         }
@@ -54,7 +56,11 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Meta
                         .log(
                                 "{}: {} the committed records of this replica at offsets {} to {}. {}",
                                 id.topicPartition(),
-                                isConflict ? "the leader lacks" : "fewer than two other replicas can replace",
+                                switch (reason) {
+                                    case CONFLICT -> "the leader lacks";
+                                    case OUTDATED -> "fewer than two other replicas can replace";
+                                    case REWIND -> "a change of the standby removes";
+                                },
                                 from,
                                 end - 1,
                                 failure == null
@@ -69,7 +75,7 @@ record ConflictingRecords(int brokerId, LogStore logs, UnknownLogs unknown, Meta
     }
 
     private boolean hasTwoOtherCopies(TopicIdPartition id) {
-        return metadata.image().topic(id.topicId()).stream()
+        return images.get().topic(id.topicId()).stream()
                         .map(topic -> topic.partitions().get(id.partition()))
                         .flatMap(partition ->
                                 Stream.concat(partition.inSync().stream(), partition.recovery().eligible().stream()))

@@ -5,10 +5,13 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.KeptTopicName;
 import io.millrace.protocol.UnknownTopicName;
 import io.millrace.remote.read.TieredReads;
+import io.millrace.replication.follower.RecordKeeper;
+import io.millrace.replication.partition.CopyRole;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.TopicSettings;
@@ -45,6 +48,7 @@ public final class Replicas implements MetadataLog.ImageListener {
     private final TopicSettingsSource settingsSource;
     private final DeletedTopicLogs deletedTopicLogs;
     private final UnknownLogs unknownLogs;
+    private final RecordKeeper keeper;
     private final Map<String, TopicReplicas> byName = new ConcurrentHashMap<>();
     private final Map<Uuid, TopicReplicas> byId = new ConcurrentHashMap<>();
     private volatile ClusterImage latest = ClusterImage.EMPTY;
@@ -58,6 +62,7 @@ public final class Replicas implements MetadataLog.ImageListener {
         this.settingsSource = settingsSource;
         this.deletedTopicLogs = new DeletedTopicLogs(brokerId, logs);
         this.unknownLogs = new UnknownLogs(logs, deletedTopicLogs);
+        this.keeper = new ConflictingRecords(brokerId, logs, unknownLogs, () -> latest);
     }
 
     public UnknownLogs unknownLogs() {
@@ -196,9 +201,12 @@ public final class Replicas implements MetadataLog.ImageListener {
     private void update(TopicImage topic, ClusterImage image, ImageDelta delta) {
         TopicReplicas replicas = byName.get(topic.name());
         TopicSettings settings = settingsSource.settings(image, topic.name());
+        var role = new CopyRole(
+                StandbyMarks.of(image, topic.name()),
+                (log, offset) -> keeper.keep(log, offset, RecordKeeper.Reason.REWIND));
         boolean isNew = replicas == null;
         if (replicas == null || replicas.partitionCount() != topic.partitions().size()) {
-            replicas = withNewPartitions(topic, replicas, settings);
+            replicas = withNewPartitions(topic, replicas, settings, role);
             byId.put(topic.id(), replicas);
             byName.put(topic.name(), replicas);
         }
@@ -206,7 +214,7 @@ public final class Replicas implements MetadataLog.ImageListener {
             return;
         }
         for (int index : changedPartitions(topic, delta)) {
-            update(topic, replicas, index, settings);
+            update(topic, replicas, index, settings, role);
         }
     }
 
@@ -221,7 +229,7 @@ public final class Replicas implements MetadataLog.ImageListener {
                 : changed;
     }
 
-    private void update(TopicImage topic, TopicReplicas replicas, int index, TopicSettings settings) {
+    private void update(TopicImage topic, TopicReplicas replicas, int index, TopicSettings settings, CopyRole role) {
         Partition partition = replicas.partition(index);
         PartitionImage image = topic.partitions().get(index);
         if (image.leader() == brokerId
@@ -235,7 +243,10 @@ public final class Replicas implements MetadataLog.ImageListener {
                 deletedTopicLogs.delete(partition.id());
             }
         } else if (partition == null) {
-            replicas.set(index, createIfAssigned(topic, index, settings));
+            replicas.set(index, createIfAssigned(topic, index, settings, role));
+        } else if (!partition.copyRole().mark().equals(role.mark())) {
+            partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
+            replicas.set(index, createIfAssigned(topic, index, settings, role));
         } else {
             partition.endInterruptedTransactions(
                     image,
@@ -245,24 +256,24 @@ public final class Replicas implements MetadataLog.ImageListener {
     }
 
     private TopicReplicas withNewPartitions(
-            TopicImage topic, @Nullable TopicReplicas existing, TopicSettings settings) {
+            TopicImage topic, @Nullable TopicReplicas existing, TopicSettings settings, CopyRole role) {
         int count = topic.partitions().size();
         AtomicReferenceArray<@Nullable Partition> partitions = new AtomicReferenceArray<>(count);
         for (int index = 0; index < count; index++) {
             Partition partition = existing == null ? null : existing.partition(index);
-            partitions.set(index, partition == null ? createIfAssigned(topic, index, settings) : partition);
+            partitions.set(index, partition == null ? createIfAssigned(topic, index, settings, role) : partition);
         }
         return new TopicReplicas(topic.name(), topic.id(), partitions);
     }
 
-    private @Nullable Partition createIfAssigned(TopicImage topic, int index, TopicSettings settings) {
+    private @Nullable Partition createIfAssigned(TopicImage topic, int index, TopicSettings settings, CopyRole role) {
         PartitionImage image = topic.partitions().get(index);
         if (!image.replicas().contains(brokerId)) {
             return null;
         }
         TopicIdPartition id = new TopicIdPartition(topic.id(), index, topic.name());
         Partition partition = new Partition(
-                id, logs, new LeaderAndEpoch(brokerId, image), settings.ofPartition(latest, topic.id(), index));
+                id, logs, new LeaderAndEpoch(brokerId, image), settings.ofPartition(latest, topic.id(), index), role);
         boolean isNew = image.leaderEpoch() == 0 && image.inSync().contains(brokerId);
         if (!isNew && image.replicas().size() > 1 && latest.featureLevel() >= FeatureLevel.DISK_FAULTS) {
             partition.foundOnDisk();

@@ -102,7 +102,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
                 config,
                 throttle,
                 new ConflictingRecords(
-                        replicas.brokerId(), replicas.logs(), replicas.unknownLogs(), environment.metadata()),
+                        replicas.brokerId(), replicas.logs(), replicas.unknownLogs(), environment.metadata()::image),
                 () -> new ReplicaState().setReplicaId(replicas.brokerId()).setReplicaEpoch(brokerEpoch()));
     }
 

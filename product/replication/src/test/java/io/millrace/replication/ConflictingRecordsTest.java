@@ -48,7 +48,7 @@ class ConflictingRecordsTest {
                     BROKER,
                     logs,
                     new UnknownLogs(logs, new DeletedTopicLogs(BROKER, logs)),
-                    new ModelMetadata(new VirtualTime(), new Random(0)).new View());
+                    new ModelMetadata(new VirtualTime(), new Random(0)).new View()::image);
 
             assertThatThrownBy(() ->
                             keeper.keep(log, 0, RecordKeeper.Reason.CONFLICT).join())

@@ -12,7 +12,11 @@ import io.millrace.broker.cluster.NodeSettings;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.memory.BrokerMemory;
+import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
+import io.millrace.broker.restore.CutStepOperation;
+import io.millrace.broker.restore.PointSources;
+import io.millrace.broker.restore.TakeCutOperation;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.broker.tiering.TieringSources;
 import io.millrace.broker.topics.DeletedTopicRetention;
@@ -68,6 +72,7 @@ import io.millrace.server.settings.ReplicationUpdates;
 import io.millrace.server.settings.StorageSettings;
 import io.millrace.server.settings.TopicSettingsResolver;
 import io.millrace.server.warmup.WarmUp;
+import io.millrace.standby.Standby;
 import io.millrace.storage.LogStore;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
@@ -180,18 +185,24 @@ final class BrokerStartup {
                 failure,
                 opened);
         ClusterActivity activity = monitoring.activity();
-        Extensions extensions = extend(network, brokers, services, shares, activity, registry.router());
+        var standby = new Standby(
+                metadata.brokerId(),
+                metadata.log(),
+                metadata.config(),
+                storage.logDirs().replicas());
+        Extensions extensions = extend(network, brokers, services, shares, activity, registry.router(), standby);
         OperationDispatcher operations = OperationTable.dispatcher(
                 config, metadata, brokers, services.components().groups(), extensions);
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
         sweepDeletedTopics(metadata, storage, activity);
+        metadata.log().subscribe(opened.add(standby));
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         HttpBudgets budgets = HttpSetup.budgets(network, storage);
         Optional<InetSocketAddress> metricsAddress = monitoring.startMetrics(
                 metricsServer,
                 metadata.node(),
                 new BrokerMetrics.Counts(
-                        aborter::abortedCount, services.replication().repairs().events()),
+                        aborter::abortedCount, services.replication().repairs().events(), standby::localStatus),
                 shares,
                 pushedMetrics,
                 registry.metrics(),
@@ -453,18 +464,23 @@ final class BrokerStartup {
             BrokerServices services,
             ShareGroups shares,
             ClusterActivity activity,
-            RegistryRouter registry)
+            RegistryRouter registry,
+            Standby standby)
             throws IOException {
         services.replication().repairs().events().listen(activity.local().history()::addForTopic);
         RegistryTransport schemas = registry.transport(ClientAccess.UNRESTRICTED);
-        var restorePoints =
-                remote.map(setup -> setup.startRestorePoints(services, shares, brokers.requests(), schemas, opened));
+        PointSources sources = RemoteStorageSetup.pointSources(services, shares, schemas);
         AdminApis.Components broker = services.components();
+        var cutSteps = new CutStepOperation(sources);
+        List<Operation<?, ?>> copies = new ArrayList<>(standby.operations());
+        copies.add(cutSteps);
+        copies.add(new TakeCutOperation(broker.metadata(), broker.brokerId(), cutSteps, brokers.requests()));
+        remote.ifPresent(setup -> copies.addAll(setup.startRestorePoints(sources, shares, brokers.requests(), opened)));
         return new Extensions(
                 shares,
                 activity,
                 registry,
-                restorePoints.orElse(List.of()),
+                copies,
                 network.listeners().changes(broker.metadata(), broker.brokerId(), blocking),
                 network.listeners().administrators());
     }

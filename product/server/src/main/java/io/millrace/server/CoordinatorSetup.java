@@ -25,6 +25,7 @@ import io.millrace.coordinator.transaction.TransactionCoordinator;
 import io.millrace.coordinator.transaction.TransactionCoordinatorService;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.config.SchemasTopicRules;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.protocol.BrokerRequests;
@@ -167,7 +168,8 @@ final class CoordinatorSetup {
                         threads.environment(log).limitedBy(memory.budget(StateKind.SCHEMAS)),
                         new ShardLimits(
                                 GroupConfig.DEFAULTS.maxWaitingRequests(), () -> SchemasTopicRules.MESSAGE_BYTES_MAX)),
-                quotas));
+                quotas,
+                () -> StandbyMarks.hasLink(metadata.image())));
     }
 
     /** Applies the dynamic settings of consumer groups. */

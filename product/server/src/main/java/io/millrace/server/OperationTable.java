@@ -83,7 +83,7 @@ final class OperationTable {
             all.add(new VerifyOperation(activity, target));
         }
         all.addAll(extensions.activity().reports());
-        all.addAll(extensions.restorePoints());
+        all.addAll(extensions.copies());
         return new OperationDispatcher(
                 metadata.brokerId(),
                 log,

@@ -159,15 +159,10 @@ final class RemoteStorageSetup {
         replication.useObjectStore(store, pool);
     }
 
-    /** Starts to take restore points. Returns the operations for restore points and restores. */
-    List<Operation<?, ?>> startRestorePoints(
-            BrokerServices services,
-            ShareGroups shares,
-            BrokerRequests brokers,
-            RegistryTransport registry,
-            OpenedResources opened) {
+    /** Returns the parts of a broker that restore points and the cuts for a standby read. */
+    static PointSources pointSources(BrokerServices services, ShareGroups shares, RegistryTransport registry) {
         AdminApis.Components parts = services.components();
-        var sources = new PointSources(
+        return new PointSources(
                 parts.metadata(),
                 parts.effective(),
                 parts.replicas(),
@@ -176,12 +171,17 @@ final class RemoteStorageSetup {
                 services.transactions(),
                 (knownRevision, writer) -> RegistryExport.read(new RegistryClient(registry), knownRevision, writer::add)
                         .map(export -> new SavedSchemas(export.revision(), export.pages())));
+    }
+
+    /** Starts to take restore points. Returns the operations for restore points and restores. */
+    List<Operation<?, ?>> startRestorePoints(
+            PointSources sources, ShareGroups shares, BrokerRequests brokers, OpenedResources opened) {
         PointParticipant participant = opened.add(new PointParticipant(sources, store, copyQuota));
         RestorePointScheduler scheduler = opened.add(new RestorePointScheduler(
                 sources, store, participant, brokers, () -> settings.restorePointIntervalMs()));
         scheduler.start();
         restorePoints = Optional.of(scheduler);
-        return List.of(new PointStepOperation(participant), new RestoreOperation(parts.metadata(), shares.latest()));
+        return List.of(new PointStepOperation(participant), new RestoreOperation(sources.metadata(), shares.latest()));
     }
 
     /**

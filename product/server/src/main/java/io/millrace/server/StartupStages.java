@@ -55,13 +55,13 @@ final class StartupStages {
     /**
      * The services that simulated brokers do not have.
      *
-     * @param restorePoints empty without an object store
+     * @param copies empty without an object store
      */
     record Extensions(
             ShareGroups shares,
             ClusterActivity activity,
             RegistryRouter registry,
-            List<Operation<?, ?>> restorePoints,
+            List<Operation<?, ?>> copies,
             ChangeSubmitter changes,
             Administrators administrators) {}
 }

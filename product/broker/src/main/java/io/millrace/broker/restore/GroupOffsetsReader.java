@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.TopicIdPartition;
@@ -38,10 +39,12 @@ final class GroupOffsetsReader {
             new GroupCoordinator.GroupClient(ApiKeys.OFFSET_FETCH.latestVersion(), BrokerRequests.BROKER_CLIENT_ID, "");
 
     private final PointSources sources;
+    private final BiPredicate<ClusterImage, TopicImage> covered;
     private final ClusterImage image;
     private final Deadline deadline;
 
-    GroupOffsetsReader(PointSources sources, Deadline deadline) {
+    GroupOffsetsReader(PointSources sources, BiPredicate<ClusterImage, TopicImage> covered, Deadline deadline) {
+        this.covered = covered;
         this.sources = sources;
         this.image = sources.metadata().image();
         this.deadline = deadline;
@@ -111,7 +114,7 @@ final class GroupOffsetsReader {
     }
 
     private Optional<TopicImage> covered(Optional<TopicImage> topic) {
-        return topic.filter(present -> PointCoverage.hasRecords(image, present));
+        return topic.filter(present -> covered.test(image, present));
     }
 
     private List<String> ids(boolean share) {

@@ -2,6 +2,7 @@ package io.millrace.broker.restore;
 
 import io.millrace.coordinator.transaction.CommitHold;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.remote.restore.PackWriter;
 import io.millrace.remote.restore.SavedGroup;
@@ -15,6 +16,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -22,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
@@ -43,6 +46,7 @@ final class LocalPoint {
 
     private final PointSources sources;
     private final PointRequest task;
+    private final BiPredicate<ClusterImage, TopicImage> covered;
     private final Map<TopicIdPartition, String> problems = new ConcurrentHashMap<>();
     private final Map<TopicIdPartition, TailUpload.Cut> cuts = new ConcurrentHashMap<>();
     private final Queue<SavedGroup> groups = new ConcurrentLinkedQueue<>();
@@ -50,7 +54,9 @@ final class LocalPoint {
     private volatile boolean released;
     private volatile boolean cancelled;
 
-    LocalPoint(PointSources sources, PointRequest task) {
+    /** @param covered selects the topics whose transactions and groups count */
+    LocalPoint(PointSources sources, PointRequest task, BiPredicate<ClusterImage, TopicImage> covered) {
+        this.covered = covered;
         this.sources = sources;
         this.task = task;
     }
@@ -78,7 +84,7 @@ final class LocalPoint {
         logs.forEach((id, log) -> attempt(List.of(id), () -> deadline.await(log)));
         attempt(
                 shards(PointCoverage::isGroupShard),
-                () -> groups.addAll(new GroupOffsetsReader(sources, deadline).shareGroups()));
+                () -> groups.addAll(new GroupOffsetsReader(sources, covered, deadline).shareGroups()));
     }
 
     void hold() {
@@ -113,7 +119,7 @@ final class LocalPoint {
         for (TopicPartition partition : partitions) {
             image.topic(partition.topic()).ifPresent(topic -> {
                 TopicIdPartition id = PointCoverage.id(topic, partition.partition());
-                if (image.has(id) && (PointCoverage.hasRecords(image, topic) || PointCoverage.isGroupShard(id))) {
+                if (image.has(id) && (covered.test(image, topic) || PointCoverage.isGroupShard(id))) {
                     unfinished.put(id, topic.partitions().get(id.partition()).hasLeader());
                 }
             });
@@ -124,7 +130,8 @@ final class LocalPoint {
     void readGroups() {
         attempt(
                 shards(PointCoverage::isGroupShard),
-                () -> groups.addAll(new GroupOffsetsReader(sources, Deadline.in(HOLD_MS_MAX)).consumerGroups()));
+                () -> groups.addAll(
+                        new GroupOffsetsReader(sources, covered, Deadline.in(HOLD_MS_MAX)).consumerGroups()));
     }
 
     void readEnds() {
@@ -151,6 +158,36 @@ final class LocalPoint {
                     .forEach(shard -> problems.putIfAbsent(
                             shard, "the point would have delayed commits for more than " + HOLD_MS_MAX + " ms"));
         }
+    }
+
+    /** Runs one of the steps before the last. */
+    PointReport run(PointRequest.Step step) {
+        switch (step) {
+            case PREPARE -> prepare();
+            case HOLD -> hold();
+            case READ_GROUPS -> readGroups();
+            case READ_ENDS -> readEnds();
+            case RELEASE -> release();
+            case UPLOAD -> throw new IllegalArgumentException("The last step depends on the purpose");
+        }
+        return report();
+    }
+
+    /** Returns the ends and the groups that were read, without any records. */
+    PointReport ends() {
+        List<SavedPartition> ends = cuts.entrySet().stream()
+                .map(cut -> new SavedPartition(
+                        cut.getKey(),
+                        Math.min(
+                                cut.getValue().log().logStartOffset(),
+                                cut.getValue().endOffset()),
+                        cut.getValue().endOffset(),
+                        cut.getValue().lastLeaderEpoch(),
+                        Optional.empty(),
+                        List.of(),
+                        Optional.empty()))
+                .toList();
+        return new PointReport(true, Map.copyOf(problems), ends, List.copyOf(groups));
     }
 
     boolean isCancelled() {

@@ -8,6 +8,7 @@ import io.millrace.metadata.config.TopicTiering;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
@@ -38,9 +39,14 @@ final class PointCoverage {
 
     /** Returns the partitions with records in the point, and those of the group and transaction coordinators. */
     static Map<TopicIdPartition, PartitionImage> partitions(ClusterImage image) {
+        return partitions(image, topic -> hasRecords(image, topic));
+    }
+
+    /** Returns the partitions of some topics, and those of the group and transaction coordinators. */
+    static Map<TopicIdPartition, PartitionImage> partitions(ClusterImage image, Predicate<TopicImage> covered) {
         Map<TopicIdPartition, PartitionImage> partitions = new HashMap<>();
         for (TopicImage topic : image.topics().values()) {
-            if (hasRecords(image, topic) || isShard(id(topic, 0))) {
+            if (covered.test(topic) || isShard(id(topic, 0))) {
                 for (int index = 0; index < topic.partitions().size(); index++) {
                     partitions.put(id(topic, index), topic.partitions().get(index));
                 }

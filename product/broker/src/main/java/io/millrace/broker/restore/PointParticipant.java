@@ -53,7 +53,7 @@ public final class PointParticipant implements AutoCloseable {
     synchronized CompletableFuture<PointReport> handle(PointRequest request) {
         if (request.step() == PointRequest.Step.PREPARE && (current == null || current.number() < request.number())) {
             forget();
-            current = new LocalPoint(sources, request);
+            current = new LocalPoint(sources, request, PointCoverage::hasRecords);
         }
         LocalPoint point = current;
         if (point == null || point.number() != request.number()) {
@@ -61,18 +61,9 @@ public final class PointParticipant implements AutoCloseable {
                     new InvalidRequestException("The broker has restarted during restore point " + request.number()
                             + ", or a later point has begun"));
         }
-        return switch (request.step()) {
-            case PREPARE -> run(point, point::prepare);
-            case HOLD -> run(point, point::hold);
-            case READ_GROUPS -> run(point, point::readGroups);
-            case READ_ENDS -> run(point, point::readEnds);
-            case RELEASE -> run(point, point::release);
-            case UPLOAD -> awaitUpload(point);
-        };
-    }
-
-    private CompletableFuture<PointReport> run(LocalPoint point, Runnable step) {
-        return CompletableFuture.runAsync(step, threads).thenApply(_ -> point.report());
+        return request.step() == PointRequest.Step.UPLOAD
+                ? awaitUpload(point)
+                : CompletableFuture.supplyAsync(() -> point.run(request.step()), threads);
     }
 
     private CompletableFuture<PointReport> awaitUpload(LocalPoint point) {

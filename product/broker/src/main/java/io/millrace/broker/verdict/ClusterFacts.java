@@ -4,6 +4,7 @@ import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityReport;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.operation.DeadLetterReport;
+import io.millrace.protocol.standby.StandbyStatus;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,8 @@ public interface ClusterFacts {
 
     /** Empty if the brokers know of no connectors, as with Apache Kafka. */
     List<ConnectorList.Row> connectors();
+
+    StandbyStatus standby();
 
     /** Whether the brokers are to search for lost files and test the object store. That costs too much for a page that refreshes itself. */
     boolean startsTests();

@@ -24,6 +24,11 @@ public final class Terminal {
      * @throws CliException unless the user agrees
      */
     public static void confirmDeletion(String question, PrintWriter err) {
+        confirm(question, "Nothing was deleted.", err);
+    }
+
+    /** @param refused the message of the failure unless the answer is yes */
+    public static void confirm(String question, String refused, PrintWriter err) {
         err.print(UntrustedText.lines(question) + " [y/N] ");
         err.flush();
         String answer;
@@ -31,10 +36,10 @@ public final class Terminal {
             answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
         } catch (IOException e) {
             throw CliException.failed(
-                    "Cannot read the answer: " + e.getMessage() + ". --yes deletes without asking.", e);
+                    "Cannot read the answer: " + e.getMessage() + ". --yes goes on without asking.", e);
         }
         if (answer == null || !answer.strip().matches("(?i)y|yes")) {
-            throw CliException.failed("Nothing was deleted.");
+            throw CliException.failed(refused);
         }
     }
 

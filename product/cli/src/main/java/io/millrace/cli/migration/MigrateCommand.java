@@ -2,12 +2,9 @@ package io.millrace.cli.migration;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.cli.command.BootstrapServers;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.cli.command.OAuthLocations;
-import io.millrace.cli.command.PropertiesFile;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.formats.registry.HttpRegistryTransport;
 import io.millrace.migration.cluster.ClusterIdentity;
@@ -18,15 +15,10 @@ import io.millrace.migration.schemas.ExternalSchemas;
 import io.millrace.migration.schemas.SchemaOrigin;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -118,21 +110,19 @@ public final class MigrateCommand extends TransferCommand {
                             + HttpRegistryTransport.USER_INFO + "=USER:PASSWORD into the file of --from-config.");
         }
         try {
-            return new HttpRegistryTransport(url, sourceSettings(), Duration.ofMillis(client.timeoutMs()));
+            return new HttpRegistryTransport(
+                    url, SourceClient.settings(fromConfig), Duration.ofMillis(client.timeoutMs()));
         } catch (IllegalArgumentException e) {
             throw CliException.usage(e.getMessage() + '.', e);
         }
-    }
-
-    private Map<String, String> sourceSettings() {
-        return fromConfig == null ? Map.of() : PropertiesFile.read("--from-config", fromConfig);
     }
 
     private int migrate(Function<ClusterLogs, Optional<SchemaOrigin>> schemas) {
         var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
         int exitCode = ExitCode.FAILED;
         try (var target = connect(client);
-                var source = new ClusterLogs(sourceProperties())) {
+                var source = new ClusterLogs(
+                        SourceClient.properties(from, fromConfig, "millrace-migrate", client.timeoutMs()))) {
             requireTwoClusters(source, target);
             var migration = new MigrationRun(
                     source,
@@ -151,38 +141,8 @@ public final class MigrateCommand extends TransferCommand {
         return exitCode;
     }
 
-    /** Takes nothing from the target's properties: the source must not get that login. */
-    private Map<String, Object> sourceProperties() {
-        Map<String, Object> properties = new HashMap<>(Map.of(
-                CommonClientConfigs.CLIENT_ID_CONFIG,
-                "millrace-migrate",
-                CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG,
-                client.timeoutMs(),
-                CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG,
-                client.timeoutMs(),
-                CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG,
-                ""));
-        properties.putAll(sourceSettings());
-        OAuthLocations.allow(properties);
-        properties.put(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, from);
-        new BootstrapServers(from).connectionError().ifPresent(error -> {
-            throw new CliException(
-                    ExitCode.UNREACHABLE, "Cannot connect to the source " + from + ": " + error + ". Check --from.");
-        });
-        return properties;
-    }
-
     private void requireTwoClusters(ClusterLogs source, ClusterLogs target) {
-        Set<Node> sourceBrokers;
-        try {
-            sourceBrokers = Set.copyOf(await(source.admin().describeCluster().nodes()));
-        } catch (AuthenticationException | TimeoutException e) {
-            throw new CliException(
-                    e instanceof TimeoutException ? ExitCode.UNREACHABLE : ExitCode.FAILED,
-                    "Cannot use the source " + from + " (" + e.getMessage()
-                            + "). Put its security.protocol and login into a file for --from-config.",
-                    e);
-        }
+        Set<Node> sourceBrokers = Set.copyOf(SourceClient.brokers(source.admin(), from));
         if (await(target.admin().describeCluster().nodes()).stream().anyMatch(sourceBrokers::contains)
                 || ClusterIdentity.read(source.admin()).isSameCluster(ClusterIdentity.read(target.admin()))) {
             throw CliException.usage("--from " + from + " and --bootstrap " + client.bootstrap()

@@ -13,6 +13,8 @@ import io.millrace.broker.verdict.DescribedMinInSync;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.operation.DeadLetterReport;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.standby.StandbyStatus;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -154,6 +156,13 @@ public final class AdminFacts implements ClusterFacts {
     @Override
     public Optional<DeadLetterReport> deadLetters(List<String> groups) {
         return AdminCommand.operations(admin).find(DeadLetterReport.TYPE, new DeadLetterReport.Request(groups));
+    }
+
+    @Override
+    public StandbyStatus standby() {
+        return AdminCommand.operations(admin)
+                .find(StandbyStatus.TYPE, new OperationType.Empty())
+                .orElse(StandbyStatus.NO_STANDBY);
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.LogOffsets;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.standby.StandbyStatus;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -67,6 +69,12 @@ final class TopicPurgeCommand extends AdminCommand {
                 offsets);
     }
 
+    private boolean isCopied(Admin admin) {
+        return operations(admin).find(StandbyStatus.TYPE, new OperationType.Empty()).stream()
+                .flatMap(status -> status.topics().stream())
+                .anyMatch(copy -> copy.name().equals(topic));
+    }
+
     private void deleteRecords(Admin admin, Map<TopicPartition, Long> firstKept) {
         try {
             await(admin.deleteRecords(firstKept.entrySet().stream()
@@ -74,6 +82,11 @@ final class TopicPurgeCommand extends AdminCommand {
                                     Map.Entry::getKey, kept -> RecordsToDelete.beforeOffset(kept.getValue()))))
                     .all());
         } catch (PolicyViolationException e) {
+            if (isCopied(admin)) {
+                throw CliException.failed(
+                        "Cannot purge topic " + topic + ", because this cluster is a standby. Purge it on the primary.",
+                        e);
+            }
             throw CliException.failed(
                     "Cannot purge topic " + topic
                             + ", because its cleanup.policy lacks 'delete'. A purge would also delete"

@@ -14,10 +14,13 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.protocol.connector.ConnectTopics;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.operation.DeadLetterReport;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.standby.StandbyStatus;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -171,6 +174,14 @@ final class UserFacts implements ClusterFacts {
     public Optional<DeadLetterReport> deadLetters(List<String> groups) {
         requireTime();
         return view.operations().find(DeadLetterReport.TYPE, new DeadLetterReport.Request(groups));
+    }
+
+    @Override
+    public StandbyStatus standby() {
+        requireCluster();
+        return StandbyMarks.hasLink(image)
+                ? view.operations().call(StandbyStatus.TYPE, new OperationType.Empty())
+                : StandbyStatus.NO_STANDBY;
     }
 
     @Override

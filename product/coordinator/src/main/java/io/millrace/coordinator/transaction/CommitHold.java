@@ -2,20 +2,21 @@ package io.millrace.coordinator.transaction;
 
 import io.millrace.coordinator.WakeTimer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Delays the commits of transactions for a moment, so that a restore point can read the ends of partitions while no new markers are
+ * Delays the commits of transactions for a moment, so that a restore point or a standby can read the ends of partitions while no new markers are
  * written. Aborts are not delayed. Safe for any thread.
  */
 public final class CommitHold {
     private final WakeTimer timer;
     private final List<Runnable> waiting = new ArrayList<>();
-    /** The present hold, or null. */
-    private @Nullable Held held;
+    private final Set<Held> holds = new HashSet<>();
 
     CommitHold(WakeTimer timer) {
         this.timer = timer;
@@ -25,36 +26,34 @@ public final class CommitHold {
     public final class Held {
         private Held() {}
 
-        /** Lets the commits proceed. Returns false if the hold had ended already. */
+        /** Ends this hold. Returns false if the hold had ended already. */
         public boolean release() {
             return end(this);
         }
     }
 
-    /** Ends an earlier hold, and starts a new one. All earlier commits are in the queues of their shards when it returns. */
+    /** Starts a hold. All earlier commits are in the queues of their shards when it returns. Commits proceed when all holds have ended. */
     public synchronized Held start(long limitMs) {
-        if (held != null) {
-            end(held);
-        }
         Held started = new Held();
-        held = started;
+        holds.add(started);
         var _ = timer.schedule(limitMs, started::release);
         return started;
     }
 
     private synchronized boolean end(Held ending) {
-        if (!ending.equals(held)) {
+        if (!holds.remove(ending)) {
             return false;
         }
-        held = null;
-        waiting.forEach(Runnable::run);
-        waiting.clear();
+        if (holds.isEmpty()) {
+            waiting.forEach(Runnable::run);
+            waiting.clear();
+        }
         return true;
     }
 
     /** @param commit queues the commit for its shard. It runs under the lock, so that no hold starts in between */
     synchronized <T> CompletableFuture<T> submit(Supplier<CompletableFuture<T>> commit) {
-        if (held == null) {
+        if (holds.isEmpty()) {
             return commit.get();
         }
         CompletableFuture<@Nullable Void> released = new CompletableFuture<>();

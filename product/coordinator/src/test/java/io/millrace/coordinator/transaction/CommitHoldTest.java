@@ -42,14 +42,14 @@ class CommitHoldTest {
     }
 
     @Test
-    void earlierHoldNeitherExtendsNorEndsALaterOne() {
+    void delaysCommitsUntilAllHoldsHaveEnded() {
         CommitHold.Held earlier = hold.start(1);
         CompletableFuture<String> commit = commit();
+        CommitHold.Held later = hold.start(1);
 
-        hold.start(1);
-
+        assertThat(earlier.release()).isTrue();
+        assertThat(commit).isNotDone();
+        assertThat(later.release()).isTrue();
         assertThat(commit).isDone();
-        assertThat(earlier.release()).isFalse();
-        assertThat(commit()).isNotDone();
     }
 }

@@ -166,6 +166,8 @@ public final class CommandCodec {
             case InheritRemoteLogs inherit -> RemoteFields.write(header(out, INHERIT_REMOTE_LOGS), inherit);
             case RecordRemoteSweeps sweeps -> RemoteFields.write(header(out, RECORD_REMOTE_SWEEPS), sweeps);
             case ForgetRemoteFolder forget -> header(out, FORGET_REMOTE_FOLDER).string(forget.folder());
+            case MetadataCommand.ChangeStandby change ->
+                StandbyFields.write(header(out, CommandFormatV1.CHANGE_STANDBY), change);
             case BeginRestorePoint _ -> header(out, BEGIN_RESTORE_POINT);
             case KeepRestorePoints keep ->
                 RestorePointFields.writeKept(header(out, KEEP_RESTORE_POINTS).int64(keep.begun()), keep.kept());
@@ -244,6 +246,7 @@ public final class CommandCodec {
             case INHERIT_REMOTE_LOGS -> RemoteFields.inherit(in);
             case RECORD_REMOTE_SWEEPS -> RemoteFields.sweeps(in);
             case FORGET_REMOTE_FOLDER -> new ForgetRemoteFolder(in.string());
+            case CommandFormatV1.CHANGE_STANDBY -> StandbyFields.read(in);
             case BEGIN_RESTORE_POINT -> new BeginRestorePoint();
             case KEEP_RESTORE_POINTS -> new KeepRestorePoints(in.int64(), RestorePointFields.kept(in));
             case RECORD_ORIGIN -> new RecordOrigin(RestorePointFields.origin(in));

@@ -57,6 +57,7 @@ public final class CommandProcessor {
                 case MetadataCommand.AdvanceMoves advance -> MoveRequestCommands.advance(image, advance);
                 case MetadataCommand.EndMoves end -> MoveRequestCommands.end(ImageBuilder.of(image), end);
                 case MetadataCommand.RecordOutages outages -> AutomaticMoveCommands.recordOutages(image, outages);
+                case MetadataCommand.ChangeStandby change -> StandbyCommands.change(image, change);
                 case MetadataCommand.SetMaintenance set -> BrokerCommands.setMaintenance(image, set);
                 case MetadataCommand.KeepDeletedTopic keep -> DeletedTopicCommands.keep(image, keep);
                 case MetadataCommand.RestoreTopic restore -> DeletedTopicCommands.restore(image, restore);

@@ -179,8 +179,13 @@ public final class ClusterCopy {
                                 }))));
     }
 
+    /** Sets the offsets of groups, also where the target has later ones. A group with members in the target keeps its own. */
+    public void overwriteGroups(List<GroupPositions> positions) {
+        groups.copy(positions, false);
+    }
+
     public void copyGroupsAndPolicies(ClusterSnapshot snapshot) {
-        groups.copy(snapshot.groups());
+        groups.copy(snapshot.groups(), true);
         policies.copy(snapshot.policies());
     }
 

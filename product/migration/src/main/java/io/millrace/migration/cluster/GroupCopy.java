@@ -33,9 +33,10 @@ final class GroupCopy {
         this.warnings = warnings;
     }
 
-    void copy(List<GroupPositions> groups) {
+    /** @param keepsLater false to overwrite also offsets that are later in the target */
+    void copy(List<GroupPositions> groups, boolean keepsLater) {
         for (GroupPositions group : groups) {
-            if (!group.equals(copied.get(group.group())) && RequestRetries.call(() -> copyGroup(group))) {
+            if (!group.equals(copied.get(group.group())) && RequestRetries.call(() -> copyGroup(group, keepsLater))) {
                 copied.put(group.group(), group);
                 warnings.resolve(subject(group));
             }
@@ -53,10 +54,10 @@ final class GroupCopy {
         return groups.stream().allMatch(group -> group.equals(copied.get(group.group())));
     }
 
-    private boolean copyGroup(GroupPositions group) {
+    private boolean copyGroup(GroupPositions group, boolean keepsLater) {
         try {
             for (var piece : Pieces.of(
-                    changes(group).entrySet(),
+                    changes(group, keepsLater).entrySet(),
                     change -> change.getKey().topic().length()
                             + group.group().length()
                             + change.getValue().metadata().length())) {
@@ -101,7 +102,7 @@ final class GroupCopy {
         }
     }
 
-    private Map<TopicPartition, OffsetAndMetadata> changes(GroupPositions group) {
+    private Map<TopicPartition, OffsetAndMetadata> changes(GroupPositions group, boolean keepsLater) {
         Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>(group.offsets());
         Map<TopicPartition, OffsetAndMetadata> before =
                 copied.getOrDefault(group.group(), group).offsets();
@@ -111,7 +112,8 @@ final class GroupCopy {
                 .forEach((partition, present) -> {
                     changes.remove(partition, present);
                     OffsetAndMetadata wanted = changes.get(partition);
-                    if (wanted != null
+                    if (keepsLater
+                            && wanted != null
                             && present.offset() > wanted.offset()
                             && !present.equals(before.get(partition))) {
                         changes.remove(partition);

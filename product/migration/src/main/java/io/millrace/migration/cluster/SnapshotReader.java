@@ -9,6 +9,7 @@ import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,13 +39,16 @@ public final class SnapshotReader {
     }
 
     public List<TopicDefinition> topics(TopicSelection selection) {
-        return RequestRetries.call(() -> {
-            // Most topics inherit the same values, and share one map of them.
-            Map<Map<String, String>, Map<String, String>> shared = new HashMap<>();
-            return Pieces.of(selection.select(await(admin.listTopics().names()))).stream()
-                    .flatMap(piece -> describe(piece, shared).stream())
-                    .toList();
-        });
+        return RequestRetries.call(
+                () -> topics(selection.select(await(admin.listTopics().names()))));
+    }
+
+    public List<TopicDefinition> topics(Collection<String> names) {
+        // Most topics inherit the same values, and share one map of them.
+        Map<Map<String, String>, Map<String, String>> shared = new HashMap<>();
+        return Pieces.of(names).stream()
+                .flatMap(piece -> describe(piece, shared).stream())
+                .toList();
     }
 
     private List<TopicDefinition> describe(List<String> names, Map<Map<String, String>, Map<String, String>> shared) {

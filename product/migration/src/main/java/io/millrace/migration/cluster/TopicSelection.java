@@ -37,6 +37,15 @@ public record TopicSelection(List<String> included, List<String> excluded) {
         return selected;
     }
 
+    /** As {@link #select}, for one topic. */
+    public boolean includes(String name) {
+        return (included.isEmpty()
+                        || included.stream()
+                                .anyMatch(pattern -> matcher(pattern).test(name)))
+                && excluded.stream().noneMatch(pattern -> matcher(pattern).test(name))
+                && !ConnectTopics.isTransient(name);
+    }
+
     /** Drops the included patterns that match none of the names, unless that would drop all. */
     public TopicSelection withoutUnmatched(Set<String> names) {
         List<String> matching = included.stream()

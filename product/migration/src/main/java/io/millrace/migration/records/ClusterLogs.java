@@ -30,6 +30,8 @@ import org.apache.kafka.common.errors.LeaderNotAvailableException;
 import org.apache.kafka.common.errors.OffsetOutOfRangeException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -127,6 +129,17 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
                                     .toList()));
         }
         return open;
+    }
+
+    /** Sends a fetch that names topics by their ids. */
+    public FetchResponseData fetch(Node leader, FetchRequestData request) {
+        var builder = new AbstractRequest.Builder<FetchRequest>(ApiKeys.FETCH, FETCH_BY_ID_VERSION) {
+            @Override
+            public FetchRequest build(short version) {
+                return new FetchRequest(request, version);
+            }
+        };
+        return ((FetchResponse) clients.send(leader, builder)).data();
     }
 
     /** Sends a request that Kafka's admin client cannot build. */

@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** Arranges batches as a {@link RecordImport} requires: without gaps, and with a limited range of offsets in each request. Pure. */
-final class ImportRequests {
+public final class ImportRequests {
     private final List<List<ByteBuffer>> requests = new ArrayList<>();
     private long nextOffset;
 
-    ImportRequests(long logEndOffset) {
+    public ImportRequests(long logEndOffset) {
         this.nextOffset = logEndOffset;
     }
 
     /** Fills the offsets before this one with empty batches. */
-    void skipTo(long offset) {
+    public void skipTo(long offset) {
         while (nextOffset < offset) {
             add(RawBatches.empty(nextOffset, Math.min(offset, nextOffset + RecordImport.OFFSETS_MAX)));
         }
@@ -37,7 +37,7 @@ final class ImportRequests {
         add(extend ? RawBatches.withBaseOffset(batch, nextOffset) : batch);
     }
 
-    void add(ByteBuffer batch) {
+    public void add(ByteBuffer batch) {
         skipTo(RawBatches.baseOffset(batch));
         nextOffset = RawBatches.endOffset(batch);
         if (requests.isEmpty()
@@ -47,7 +47,7 @@ final class ImportRequests {
         requests.getLast().add(batch);
     }
 
-    List<List<ByteBuffer>> batchesByRequest() {
+    public List<List<ByteBuffer>> batchesByRequest() {
         return requests;
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.migration.restore;
 
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
@@ -110,7 +111,8 @@ final class PointSource implements BatchSource {
     private Map<String, String> ownConfig(String topic) {
         return point.metadata()
                 .configs()
-                .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, topic), HashTreePMap.empty());
+                .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, topic), HashTreePMap.empty())
+                .minus(StandbyMarks.MARK);
     }
 
     private boolean isCompacted(String topic) {

@@ -14,6 +14,7 @@ import io.millrace.metadata.clock.ClockStatus;
 import io.millrace.metadata.controller.QuorumState;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkServer;
+import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.repair.RepairEvents;
 import io.millrace.storage.FlushTimes;
@@ -96,7 +97,7 @@ public final class BrokerMetrics {
      *
      * @param hungTransactions number of hanging transactions that were aborted
      */
-    public record Counts(LongSupplier hungTransactions, RepairEvents repairs) {}
+    public record Counts(LongSupplier hungTransactions, RepairEvents repairs, Supplier<StandbyStatus> standby) {}
 
     /** @param clusterName labels every series, unless it is empty */
     public List<MetricFamily> collect(String clusterName) {
@@ -107,6 +108,7 @@ public final class BrokerMetrics {
         addSizes(metrics, directories);
         addClock(metrics, metadata.clockStatus());
         new DamageMetrics(activity.damage(), counts.repairs()).addTo(metrics);
+        new StandbyMetrics(counts.standby().get()).addTo(metrics);
         metrics.counter(
                         "millrace_hung_transactions_total",
                         "Hanging transactions that were aborted: open for too long and unknown to every transaction"

@@ -89,6 +89,11 @@ record RegistrationRoutes(Parsers parsers, SchemaResponses json) {
             return new Plan(existing.get(), null);
         }
         Registration.requireMode(state.settings(), subject);
+        if (call.caller().usesStandby()) {
+            throw new RegistryException(
+                    ErrorCode.NOT_PERMITTED,
+                    "This cluster is a standby, and its primary assigns the ids of schemas. Register the schema there.");
+        }
         if (id > 0) {
             throw notInImportMode(subject);
         }

@@ -10,6 +10,7 @@ import io.millrace.registry.state.RegistryCoordinator;
 import io.millrace.security.acl.ClientAccess;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class LazyRegistry implements LocalRegistry, ShardElectionListener, AutoCloseable {
     private final Supplier<RegistryCoordinator> factory;
     private final ClientQuotas quotas;
+    private final BooleanSupplier isStandby;
 
     /** Written with the lock of this object, as the field below. */
     private volatile @Nullable Created created;
@@ -26,7 +28,8 @@ public final class LazyRegistry implements LocalRegistry, ShardElectionListener,
 
     private record Created(RegistryCoordinator coordinator, RegistryApi api) {}
 
-    public LazyRegistry(Supplier<RegistryCoordinator> factory, ClientQuotas quotas) {
+    public LazyRegistry(Supplier<RegistryCoordinator> factory, ClientQuotas quotas, BooleanSupplier isStandby) {
+        this.isStandby = isStandby;
         this.factory = factory;
         this.quotas = quotas;
     }
@@ -56,7 +59,7 @@ public final class LazyRegistry implements LocalRegistry, ShardElectionListener,
         if (user.isBroker()) {
             return request.apply(RegistryCaller.BROKER);
         }
-        UserCaller caller = UserCaller.of(user, quotas);
+        UserCaller caller = UserCaller.of(user, quotas, isStandby.getAsBoolean());
         return request.apply(caller).whenComplete((_, _) -> caller.close());
     }
 

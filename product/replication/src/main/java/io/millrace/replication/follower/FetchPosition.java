@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  *     logs by it (KIP-595)
  * @param summary null once the leader has accepted a position
  */
-record FetchPosition(
+public record FetchPosition(
         FollowerPosition replica,
         int lastFetchedEpoch,
         @Nullable LogSummary summary) {}

@@ -21,10 +21,10 @@ import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
- * Fetch session of a follower with one leader (KIP-227): builds fetch requests that contain only the partitions that
+ * Fetch session of a follower, or of a standby, with one leader (KIP-227): builds fetch requests that contain only the partitions that
  * have changed since the last one. Does no I/O. Not thread-safe.
  */
-final class FollowerFetchSession {
+public final class FollowerFetchSession {
     private static final int NO_SESSION = 0;
     private static final int INITIAL_EPOCH = 0;
 
@@ -37,7 +37,7 @@ final class FollowerFetchSession {
     /** The leader has no room for a session: each request contains all partitions. */
     private boolean sessionRefused;
 
-    FollowerFetchSession(FetchLimits limits) {
+    public FollowerFetchSession(FetchLimits limits) {
         this.limits = limits;
     }
 
@@ -45,13 +45,13 @@ final class FollowerFetchSession {
      * Adds a partition, or reports its new position with the next request. Moves it behind the others: a leader without
      * room for a session reads in this order, and returns a batch that exceeds the limits only for the first partition.
      */
-    void put(ReplicaId partition, Supplier<FetchPosition> position) {
+    public void put(ReplicaId partition, Supplier<FetchPosition> position) {
         partitions.putLast(partition, position);
         changed.add(partition);
         removed.remove(partition);
     }
 
-    void remove(ReplicaId partition) {
+    public void remove(ReplicaId partition) {
         if (partitions.remove(partition) != null) {
             changed.remove(partition);
             removed.add(partition);
@@ -62,7 +62,7 @@ final class FollowerFetchSession {
         return partitions.containsKey(partition);
     }
 
-    boolean isEmpty() {
+    public boolean isEmpty() {
         return partitions.isEmpty();
     }
 
@@ -80,7 +80,7 @@ final class FollowerFetchSession {
     }
 
     /** Builds the next request, without the replica state. Its positions count as reported. */
-    FetchRequestData nextRequest() {
+    public FetchRequestData nextRequest() {
         FetchRequestData request = new FetchRequestData()
                 .setMaxWaitMs(isStarting() ? 0 : limits.waitMaxMs())
                 .setMinBytes(limits.minBytes())
@@ -140,7 +140,7 @@ final class FollowerFetchSession {
      * Takes in the leader's response. Returns false if it has an error and therefore no partitions; the session then
      * starts again.
      */
-    boolean handleResponse(FetchResponseData response) {
+    public boolean handleResponse(FetchResponseData response) {
         if (response.errorCode() != Errors.NONE.code()) {
             restart();
             return false;
@@ -157,7 +157,7 @@ final class FollowerFetchSession {
      * Makes the next request start a new session. To be called when it is unknown whether the leader has got the last
      * request.
      */
-    void restart() {
+    public void restart() {
         epoch = INITIAL_EPOCH;
     }
 }

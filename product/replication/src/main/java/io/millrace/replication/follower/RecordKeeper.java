@@ -10,7 +10,10 @@ public interface RecordKeeper {
         /** The leader lacks them. */
         CONFLICT,
         /** The follower fetches an {@link OutdatedLog} again. */
-        OUTDATED
+        OUTDATED,
+
+        /** The topic becomes a copy of one that lacks them, or a forced promotion removes them. */
+        REWIND
     }
 
     /** Completes when the log may be truncated to the offset. */

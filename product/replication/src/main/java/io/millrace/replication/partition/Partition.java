@@ -67,6 +67,7 @@ public final class Partition {
 
     private final TopicIdPartition id;
     private final LogStore logs;
+    private final CopyRole copyRole;
     private final SequentialTasks conversions = new SequentialTasks();
     private final PartitionTraffic traffic = new PartitionTraffic();
     private final PartitionShell shell;
@@ -90,8 +91,18 @@ public final class Partition {
     }
 
     public Partition(TopicIdPartition id, LogStore logs, LeaderAndEpoch leaderAndEpoch, TopicSettings settings) {
+        this(id, logs, leaderAndEpoch, settings, CopyRole.NONE);
+    }
+
+    public Partition(
+            TopicIdPartition id,
+            LogStore logs,
+            LeaderAndEpoch leaderAndEpoch,
+            TopicSettings settings,
+            CopyRole copyRole) {
         this.id = id;
         this.logs = logs;
+        this.copyRole = copyRole;
         this.shell = new PartitionShell(this, logs, leaderAndEpoch, settings);
     }
 
@@ -156,6 +167,10 @@ public final class Partition {
 
     public TopicIdPartition id() {
         return id;
+    }
+
+    public CopyRole copyRole() {
+        return copyRole;
     }
 
     public TopicSettings settings() {
@@ -331,6 +346,9 @@ public final class Partition {
      */
     public CompletableFuture<Errors> endTransaction(
             long producerId, short epoch, TransactionMarker marker, TransactionVerificationState terms) {
+        if (copyRole.mark().isCopy()) {
+            return CompletableFuture.completedFuture(Errors.NONE); // no transaction of this cluster has records here
+        }
         var append = new TransactionMarkerAppend(marker.batch(nowMs(), producerId, epoch), terms);
         append(append);
         return append.outcome();

@@ -364,21 +364,28 @@ final class PartitionShell implements LogListener {
         } finally {
             lock.unlock();
         }
-        var _ = stored.thenApply(this::adopt).whenComplete((opened, failure) -> {
-            if (failure == null) {
-                result.complete(opened);
-            } else {
-                openFailed(failure);
-                result.completeExceptionally(failure);
-            }
-        });
+        var _ = stored.thenCompose(partition.copyRole()::prepare)
+                .thenApply(this::adopt)
+                .whenComplete((opened, failure) -> {
+                    if (failure == null) {
+                        result.complete(opened);
+                    } else {
+                        openFailed(failure);
+                        result.completeExceptionally(failure);
+                    }
+                });
         return result;
     }
 
     private PartitionLog adopt(PartitionLog opened) {
         log = opened;
-        applySettings(opened);
-        opened.listen(this);
+        // A stopped partition must not take the log from its successor.
+        synchronized (opened) {
+            if (status.stopped() == Errors.NONE) {
+                applySettings(opened);
+                opened.listen(this);
+            }
+        }
         handle(new LogOpened(opened));
         return opened;
     }

@@ -78,6 +78,7 @@ class SlowBrokerIT {
 
     SlowBrokerIT(@TempDir Path directory) {
         Network.prerequisite();
+        Prerequisite.command("curl");
         flushes = new SlowFlushes(directory);
         network = Network.of(BROKERS.size());
         cluster = StartedCluster.start(
@@ -85,7 +86,7 @@ class SlowBrokerIT {
                 BROKERS.stream()
                         .map(id -> flushes.on(network.hosts().get(id), id))
                         .toList(),
-                Map.of("auto.balance.enable", "false"));
+                Map.of("auto.balance.enable", "false", "metrics.listen", "9404"));
         ClusterMetadata.awaitThreeVoters(cluster.clients());
     }
 
@@ -109,6 +110,10 @@ class SlowBrokerIT {
             var _ = producer.p99(producer.position(), Duration.ofSeconds(1));
             assertThat(other.millrace("cluster", "status").out())
                     .containsPattern("Broker " + victim + " is demoted, because .* \\d+ ms");
+            assertThat(other.run("curl", "--silent", "--noproxy", "*", "http://127.0.0.1:9404/metrics")
+                            .out())
+                    .containsPattern("millrace_demoted_broker_wait_seconds\\{broker=\"" + victim
+                            + "\",symptom=\"\\w+\"} [\\d.]*[1-9]");
 
             flushes.set(victim, Duration.ZERO);
             awaitInSync(topic);

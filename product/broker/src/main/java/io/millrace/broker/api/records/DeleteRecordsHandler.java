@@ -4,6 +4,7 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.InternalTopics;
+import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
@@ -99,6 +100,9 @@ public record DeleteRecordsHandler(Replicas replicas) implements ApiHandler<Dele
         Errors error = partition.check(-1);
         if (error != Errors.NONE) {
             return failed(error);
+        }
+        if (partition.copyRole().mark().isReadOnly() && !context.clientId().equals(StandbyLink.CLIENT_ID)) {
+            return failed(Errors.POLICY_VIOLATION);
         }
         Cleanup cleanup = partition.settings().log().cleanup();
         if (cleanup.compacts() && !cleanup.deletes()) {

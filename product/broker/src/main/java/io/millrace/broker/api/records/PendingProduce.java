@@ -125,6 +125,14 @@ final class PendingProduce extends CompletableFuture<@Nullable ApiMessage> {
             fail(result, Errors.INVALID_RECORD, "The partition has no records.");
             return;
         }
+        if (partition.copyRole().mark().isReadOnly()) {
+            fail(
+                    result,
+                    Errors.POLICY_VIOLATION,
+                    "The topic " + partition.id().topic()
+                            + " is read-only, because this cluster is a standby. Write to its primary.");
+            return;
+        }
         TopicSettings settings = partition.settings();
         SchemaValidations.Validation validation =
                 origin == Origin.IMPORT ? null : schemas.begin(partition, settings.schemas(), context.access());

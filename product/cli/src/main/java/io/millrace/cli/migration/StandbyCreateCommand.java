@@ -1,0 +1,151 @@
+package io.millrace.cli.migration;
+
+import io.millrace.cli.command.CliException;
+import io.millrace.cli.command.ExitCode;
+import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.standby.operation.CreateStandbyOperation;
+import io.millrace.standby.operation.DescribePrimaryOperation;
+import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code millrace standby create}. */
+@Command(name = "create", header = "Make this cluster the standby of a primary.", description = """
+        Its brokers then copy topics and the offsets of groups, and the copied topics are read-only. Without --topic they also
+        copy users, ACLs, quotas and dynamic configuration.
+
+        The brokers keep the logins of this command for both clusters, so both must be those of super users. Run it again to
+        change them.\
+        """, footer = """
+        Examples:
+          millrace standby create --from primary:9092 --from-config primary.properties
+          millrace standby create --from promoted:9092 --rewind\
+        """)
+final class StandbyCreateCommand extends StandbySubcommand {
+    @Option(names = "--from", paramLabel = "HOST:PORT", required = true, description = "A broker of the primary.")
+    String from = "";
+
+    @Option(
+            names = "--from-config",
+            paramLabel = "FILE",
+            description = "Properties file for Kafka's Java clients, with the login for the primary.")
+    @Nullable
+    Path fromConfig;
+
+    @Mixin
+    TopicOptions topics = new TopicOptions();
+
+    @Option(
+            names = "--keep",
+            paramLabel = "TIME",
+            description =
+                    "Copy deleted topics, purges and shorter retentions only after this time, such as 6h. Default: 1d.")
+    String keep = "1d";
+
+    @Option(
+            names = "--rewind",
+            description =
+                    "For a former primary: put aside the records that the promoted cluster lacks, and copy only the rest.")
+    boolean rewinds;
+
+    @Option(
+            names = {"-y", "--yes"},
+            description = "Do not ask. Scripts are never asked.")
+    boolean yes;
+
+    @Override
+    int run(ClusterAdmin admin, Map<String, Object> properties) {
+        long keepMs = keepMs();
+        Map<String, Object> ofPrimary =
+                SourceClient.properties(from, fromConfig, "millrace-standby", client.timeoutMs());
+        try (var primary = new ClusterAdmin(ofPrimary)) {
+            Collection<Node> brokers = SourceClient.brokers(primary, from);
+            Primary described = primary.find(DescribePrimaryOperation.TYPE, new DescribePrimaryOperation.Request(true))
+                    .orElseThrow(() -> CliException.failed(
+                            from + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate'."));
+            topics.selection().select(described.topics().keySet());
+            if (rewinds) {
+                confirmRewind(admin, described);
+            }
+            var link = new StandbyLink(
+                    described.clusterId(),
+                    PortableSettings.of(ofPrimary, brokers),
+                    PortableSettings.of(
+                            properties,
+                            AdminResponses.await(admin.describeCluster().nodes())),
+                    topics.included,
+                    topics.excluded,
+                    keepMs,
+                    rewinds,
+                    StandbyLink.Phase.FOLLOWING);
+            admin.call(CreateStandbyOperation.TYPE, new CreateStandbyOperation.Request(link, List.of()));
+            printResult(
+                    "This cluster is now the standby of " + link.primaryAddress()
+                            + ". 'millrace standby status' shows its progress.",
+                    "primaryId",
+                    link.primaryId(),
+                    "primaryAddress",
+                    link.primaryAddress());
+        }
+        return ExitCode.DONE;
+    }
+
+    private long keepMs() {
+        if (!keep.matches("\\d{1,6}[smhd]")) {
+            throw CliException.usage("--keep needs a number with one of the units s, m, h and d, such as 6h.");
+        }
+        return Duration.parse((keep.endsWith("d") ? "P" : "PT") + keep).toMillis();
+    }
+
+    private void confirmRewind(ClusterAdmin admin, Primary primary) {
+        Map<TopicPartition, Long> shared = new HashMap<>();
+        for (TopicListing topic : AdminResponses.await(admin.listTopics().listings())) {
+            DescribePrimaryOperation.Source source = primary.topics().get(topic.name());
+            if (source != null
+                    && source.promotedFrom().equals(topic.topicId().toString())
+                    && topics.selection().includes(topic.name())) {
+                AdminResponses.await(admin.describeTopics(List.of(topic.name()))
+                                .topicNameValues()
+                                .get(topic.name()))
+                        .partitions()
+                        .stream()
+                        .mapToInt(TopicPartitionInfo::partition)
+                        .forEach(index -> shared.put(
+                                new TopicPartition(topic.name(), index),
+                                source.sharedEnd(source.promotedFrom(), index)));
+            }
+        }
+        Map<String, Long> surplus = new TreeMap<>();
+        AdminResponses.await(admin.listOffsets(shared.keySet().stream()
+                                .collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())))
+                        .all())
+                .forEach((partition, end) -> surplus.merge(
+                        partition.topic(), Math.max(0, end.offset() - shared.getOrDefault(partition, 0L)), Long::sum));
+        surplus.values().removeIf(records -> records == 0);
+        if (!surplus.isEmpty()) {
+            surplus.forEach((topic, records) ->
+                    err().println("Records that only this cluster has in " + topic + ": " + records));
+            err().println(
+                            "The brokers keep them as unknown logs. 'millrace topic unknown' names them, and 'millrace topic adopt' makes topics of them.");
+            err().flush();
+            confirm(yes, "Remove them from these topics?");
+        }
+    }
+}

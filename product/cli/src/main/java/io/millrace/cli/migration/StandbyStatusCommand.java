@@ -1,0 +1,75 @@
+package io.millrace.cli.migration;
+
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.output.JsonText;
+import io.millrace.cli.output.Table;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.standby.StandbyStatus;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+
+/** {@code millrace standby status}. */
+@Command(
+        name = "status",
+        header = "Show the state and lag of each copied topic, and what a failover would lose.",
+        description = "The exit code is 1 if the link or a topic has stopped.",
+        footer = """
+        Example:
+          millrace standby status\
+        """)
+final class StandbyStatusCommand extends StandbySubcommand {
+    @Override
+    int run(ClusterAdmin admin, Map<String, Object> properties) {
+        StandbyStatus status = status(admin);
+        printTextOrJson(
+                status.state().equals(StandbyStatus.NONE) ? "This cluster is no standby.\n" : text(status),
+                JsonText.object(
+                        "state", status.state(),
+                        "primaryId", orNull(status.primaryId()),
+                        "primaryAddress", orNull(status.primaryAddress()),
+                        "lag", orNull(status.lag()),
+                        "lagMs", orNull(status.lagMs()),
+                        "atRisk", orNull(status.atRisk()),
+                        "problem", orNull(status.problem()),
+                        "topics",
+                                status.topics().stream()
+                                        .map(StandbyStatusCommand::fields)
+                                        .toList()));
+        return status.problem().isEmpty() && status.stoppedTopics().isEmpty() ? ExitCode.DONE : ExitCode.FAILED;
+    }
+
+    private static String text(StandbyStatus status) {
+        var table = new Table("TOPIC", "STATE", "LAG", "AT RISK");
+        status.topics()
+                .forEach(topic -> table.row(topic.name(), topic.state(), orNull(topic.lag()), orNull(topic.atRisk())));
+        Stream<String> problems = Stream.concat(
+                Stream.of(status.problem()).filter(problem -> !problem.isEmpty()),
+                status.topics().stream()
+                        .filter(topic -> !topic.problem().isEmpty())
+                        .map(topic -> topic.name() + ": " + topic.problem()));
+        return "Standby of " + status.primaryAddress() + ": " + status.state() + '\n'
+                + (status.topics().isEmpty() ? "" : table.text())
+                + problems.map(problem -> Table.printable(problem) + '\n').collect(Collectors.joining())
+                + possibleLoss(status) + '\n';
+    }
+
+    private static Map<String, @Nullable Object> fields(StandbyStatus.Topic topic) {
+        return JsonText.object(
+                "name", topic.name(),
+                "state", topic.state(),
+                "lag", orNull(topic.lag()),
+                "atRisk", orNull(topic.atRisk()),
+                "problem", orNull(topic.problem()));
+    }
+
+    private static @Nullable Long orNull(long value) {
+        return value == StandbyStatus.UNKNOWN ? null : value;
+    }
+
+    private static @Nullable String orNull(String text) {
+        return text.isEmpty() ? null : text;
+    }
+}

@@ -1,0 +1,53 @@
+package io.millrace.cli.migration;
+
+import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.command.ResultCommand;
+import io.millrace.cli.command.Terminal;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.system.Amounts;
+import java.util.Locale;
+import java.util.Map;
+import picocli.CommandLine.Mixin;
+
+/** Base of the commands for a standby. */
+abstract class StandbySubcommand extends ResultCommand {
+    @Mixin
+    ClientOptions client = new ClientOptions();
+
+    /** @param properties those with which the command has reached the cluster */
+    abstract int run(ClusterAdmin admin, Map<String, Object> properties);
+
+    @Override
+    public Integer call() {
+        Map<String, Object> properties = client.withUserProperties(client.connect());
+        try (var admin = new ClusterAdmin(properties)) {
+            return run(admin, properties);
+        }
+    }
+
+    static StandbyStatus status(ClusterAdmin admin) {
+        return admin.call(StandbyStatus.TYPE, new OperationType.Empty());
+    }
+
+    /** Asks only on a terminal. */
+    final void confirm(boolean yes, String question) {
+        if (!yes && Terminal.isStdinTerminal() && Terminal.isStderrTerminal()) {
+            Terminal.confirm(question, "Nothing was changed.", err());
+        }
+    }
+
+    /** Returns a sentence. */
+    static String possibleLoss(StandbyStatus status) {
+        String records = status.atRisk() == StandbyStatus.UNKNOWN
+                ? "A forced promotion can lose"
+                : String.format(
+                        Locale.ROOT,
+                        "A forced promotion can lose %,d records that the primary had at the last contact, and",
+                        status.atRisk());
+        return status.lagMs() == StandbyStatus.UNKNOWN
+                ? "The first copy is not complete, so a forced promotion can lose any record."
+                : records + " what was written in the last " + Amounts.duration(status.lagMs()) + '.';
+    }
+}

@@ -1,0 +1,86 @@
+package io.millrace.metadata.command;
+
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataLog.Applied;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.standby.CopyMark;
+import java.util.OptionalLong;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Applies the changes of a standby's link and topics. */
+final class StandbyCommands {
+    private StandbyCommands() {}
+
+    static Applied change(ClusterImage image, MetadataCommand.ChangeStandby command) {
+        FeatureLevel.require(image, FeatureLevel.STANDBY);
+        if (!StandbyMarks.link(image).equals(command.expected())) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_UPDATE_VERSION, "The standby has changed meanwhile. See 'millrace standby status'");
+        }
+        ImageBuilder next = ImageBuilder.of(image);
+        if (!command.link().equals(command.expected())) {
+            next.configs(
+                    ElectionSettings.ALL_BROKERS,
+                    StandbyMarks.with(command.link(), image.configs(ElectionSettings.ALL_BROKERS)));
+        }
+        for (MetadataCommand.MarkChange change : command.topics()) {
+            image.topic(change.topicId()).ifPresent(topic -> mark(image, next, topic, change));
+        }
+        return next.done();
+    }
+
+    private static void mark(
+            ClusterImage image, ImageBuilder next, TopicImage topic, MetadataCommand.MarkChange change) {
+        CopyMark before = StandbyMarks.of(image, topic.name());
+        if (!before.equals(change.expected())) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_UPDATE_VERSION, "The topic " + topic.name() + " has changed meanwhile");
+        }
+        CopyMark.Rewind rewind = change.mark().rewind();
+        boolean rewinds = !rewind.equals(before.rewind());
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic.name());
+        next.configs(resource, StandbyMarks.with(change.mark(), image.configs(resource)));
+        for (int index = 0; index < topic.partitions().size(); index++) {
+            PartitionImage partition = topic.partitions().get(index);
+            if (rewinds) {
+                requirePossible(image, topic, index, rewind);
+            }
+            next.partition(
+                    topic.name(),
+                    index,
+                    new PartitionImage(
+                            partition.replicas(),
+                            partition.inSync(),
+                            partition.leader(),
+                            Math.max(partition.leaderEpoch() + 1, rewind.leaderEpoch()),
+                            partition.partitionEpoch() + 1,
+                            partition.recovery(),
+                            partition.reassignment(),
+                            partition.directories()));
+        }
+    }
+
+    private static void requirePossible(ClusterImage image, TopicImage topic, int index, CopyMark.Rewind rewind) {
+        OptionalLong end = rewind.endOf(index, topic.partitions().get(index).leaderEpoch());
+        if (end.isEmpty()) {
+            throw new RefusedCommandException(
+                    Errors.INVALID_UPDATE_VERSION, "The partitions of " + topic.name() + " have changed meanwhile");
+        }
+        if (image.remote()
+                .log(topic.id(), index)
+                .filter(log -> log.endOffset() > end.getAsLong())
+                .isPresent()) {
+            throw new RefusedCommandException(
+                    Errors.POLICY_VIOLATION,
+                    topic.name() + '-' + index + " cannot be truncated to offset " + end.getAsLong()
+                            + ", because later records are in the bucket");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+package io.millrace.metadata.standby;
+
+import io.millrace.protocol.operation.RecordJson;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.clients.CommonClientConfigs;
+
+/**
+ * Makes this cluster the standby of another. The component names are stored.
+ *
+ * @param primary the settings of a client for the primary, and {@code own} those for this cluster. A planned switch exchanges them
+ * @param included patterns of topics; empty for the whole cluster
+ * @param keepMs the delay before a loss of records on the primary is copied
+ * @param rewinds whether records that the primary lacks may be truncated
+ */
+public record StandbyLink(
+        String primaryId,
+        Map<String, String> primary,
+        Map<String, String> own,
+        List<String> included,
+        List<String> excluded,
+        long keepMs,
+        boolean rewinds,
+        Phase phase) {
+    /** The client id with which the brokers of a standby copy. It tells them from an administrator's mistake, and grants nothing. */
+    public static final String CLIENT_ID = "millrace-standby";
+
+    /** In their order. A promotion goes through SWITCHING and STOPPED, or through FORCED. */
+    public enum Phase {
+        FOLLOWING,
+
+        /** The primary takes no more records, and this cluster copies the rest. */
+        SWITCHING,
+
+        /** The copy is complete, and has stopped. */
+        STOPPED,
+
+        /** The copy has stopped, perhaps within transactions. */
+        FORCED,
+
+        /** The topics take records, and the primary's open transactions are being aborted. */
+        PROMOTED
+    }
+
+    public static StandbyLink parse(String json) {
+        return RecordJson.read(StandbyLink.class, json);
+    }
+
+    public StandbyLink in(Phase next) {
+        return new StandbyLink(primaryId, primary, own, included, excluded, keepMs, rewinds, next);
+    }
+
+    /** Returns the link that the primary gets in a planned switch. */
+    public StandbyLink reversed(String ownId) {
+        return new StandbyLink(ownId, own, primary, included, excluded, keepMs, false, Phase.FOLLOWING);
+    }
+
+    public boolean copies() {
+        return phase == Phase.FOLLOWING || phase == Phase.SWITCHING;
+    }
+
+    public String primaryAddress() {
+        return primary.getOrDefault(CommonClientConfigs.BOOTSTRAP_SERVERS_CONFIG, "");
+    }
+
+    /** Leaves out the logins. */
+    @Override
+    public String toString() {
+        return "standby of " + primaryId + " at " + primaryAddress() + ", " + phase;
+    }
+}

@@ -1,0 +1,70 @@
+package io.millrace.protocol.standby;
+
+import io.millrace.protocol.operation.OperationType;
+import java.util.List;
+import java.util.function.ToLongFunction;
+
+/**
+ * The state of a standby, for the command, {@code doctor} and metrics. The component names are JSON fields.
+ *
+ * @param state one of the constants
+ * @param lagMs the age of the primary's state that a forced promotion keeps for certain; {@link #UNKNOWN} before the first
+ * @param problem a sentence about the whole link, or empty
+ */
+public record StandbyStatus(
+        String state, String primaryId, String primaryAddress, long lagMs, String problem, List<Topic> topics) {
+    public static final OperationType<OperationType.Empty, StandbyStatus> TYPE =
+            OperationType.json("DescribeStandby", OperationType.Empty.class, StandbyStatus.class);
+
+    public static final long UNKNOWN = -1;
+
+    /** The cluster is no standby. */
+    public static final String NONE = "none";
+
+    public static final String STARTING = "starting";
+    public static final String FOLLOWING = "following";
+    public static final String PROMOTING = "promoting";
+
+    /** Of the link or of a topic. The problem has the reason. */
+    public static final String STOPPED = "stopped";
+
+    /** The primary has deleted the topic, and this cluster still keeps it. */
+    public static final String DELETED = "deleted";
+
+    public static final StandbyStatus NO_STANDBY = new StandbyStatus(NONE, "", "", UNKNOWN, "", List.of());
+
+    /**
+     * @param lag the records that the primary had at the last contact, and this cluster lacks
+     * @param atRisk the most of those records that a forced promotion loses. It includes copied ones whose transactions may be incomplete
+     */
+    public record Topic(String name, String state, long lag, long atRisk, String problem) {
+        public Topic stopped(String reason) {
+            return new Topic(name, STOPPED, lag, atRisk, reason);
+        }
+    }
+
+    public StandbyStatus with(List<Topic> others) {
+        return new StandbyStatus(state, primaryId, primaryAddress, lagMs, problem, others);
+    }
+
+    public List<Topic> stoppedTopics() {
+        return topics.stream().filter(topic -> topic.state().equals(STOPPED)).toList();
+    }
+
+    public long lag() {
+        return sum(Topic::lag);
+    }
+
+    public long atRisk() {
+        return sum(Topic::atRisk);
+    }
+
+    private long sum(ToLongFunction<Topic> records) {
+        return (lagMs == UNKNOWN && topics.isEmpty())
+                        || topics.stream()
+                                .anyMatch(topic ->
+                                        topic.state().equals(FOLLOWING) && records.applyAsLong(topic) == UNKNOWN)
+                ? UNKNOWN
+                : topics.stream().mapToLong(records).filter(count -> count > 0).sum();
+    }
+}

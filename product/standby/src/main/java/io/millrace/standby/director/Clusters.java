@@ -1,0 +1,166 @@
+package io.millrace.standby.director;
+
+import io.millrace.broker.api.CommandResults;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.TransferListener;
+import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.cluster.ClusterCopy;
+import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.StoppedTopics;
+import io.millrace.migration.cluster.TransferWarnings;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.migration.records.PartitionWorkers;
+import io.millrace.standby.operation.DescribePrimaryOperation;
+import io.millrace.standby.operation.LinkSettings;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.requests.ApiError;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The two clusters of a link, as the director reaches them. Used by its thread. */
+final class Clusters implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Clusters.class);
+    private static final int OFFSETS_TIMEOUT_MS = 3_000;
+
+    final MetadataLog metadata;
+    private final StandbyLink link;
+    private @Nullable ClusterLogs primary;
+    private @Nullable ClusterLogs own;
+
+    /** Logs each warning of the copiers once. */
+    final TransferListener listener = new TransferListener() {
+        @Override
+        public void progress(String status) {}
+
+        @Override
+        public void warning(String warning) {
+            LOG.warn("Standby: {}", warning);
+        }
+    };
+
+    final TransferWarnings warnings = new TransferWarnings(listener);
+
+    Clusters(StandbyLink link, MetadataLog metadata) {
+        this.link = link;
+        this.metadata = metadata;
+    }
+
+    ClusterLogs primary() {
+        if (primary == null) {
+            primary = LinkSettings.connect(link.primary());
+        }
+        return primary;
+    }
+
+    ClusterLogs own() {
+        if (own == null) {
+            own = LinkSettings.connect(link.own());
+        }
+        return own;
+    }
+
+    ClusterCopy newCopy(ClusterLogs source) {
+        return new ClusterCopy(
+                source,
+                link.primaryId(),
+                own(),
+                new CopySettings(Optional.empty(), Map.of(), false, true),
+                new PartitionWorkers(listener),
+                StoppedTopics.never(),
+                warnings);
+    }
+
+    /** @throws MigrationException if it is another cluster */
+    DescribePrimaryOperation.Primary describePrimary(boolean withDetails) {
+        var described = primary()
+                .admin()
+                .call(DescribePrimaryOperation.TYPE, new DescribePrimaryOperation.Request(withDetails));
+        if (!described.clusterId().equals(link.primaryId())) {
+            throw new MigrationException(link.primaryAddress() + " is now the cluster " + described.clusterId()
+                    + ", not the primary " + link.primaryId()
+                    + ". Nothing is copied or deleted. If the primary is lost, run 'millrace standby promote --force'");
+        }
+        return described;
+    }
+
+    /** Returns an image with all changes so far. */
+    ClusterImage latest() {
+        return CommandResults.latestImage(metadata).join();
+    }
+
+    void submit(MetadataCommand command) {
+        ApiError error = CommandResults.submit(metadata, command).join();
+        if (error.isFailure()) {
+            throw error.exception();
+        }
+    }
+
+    /** Returns the high watermarks of the partitions that are available. */
+    static Map<TopicPartition, Long> ends(ClusterLogs cluster, Collection<TopicPartition> partitions) {
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        for (List<TopicPartition> piece : Pieces.of(partitions)) {
+            ListOffsetsResult result = cluster.admin()
+                    .listOffsets(
+                            piece.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())),
+                            new ListOffsetsOptions().timeoutMs(OFFSETS_TIMEOUT_MS));
+            for (TopicPartition partition : piece) {
+                try {
+                    ends.put(
+                            partition,
+                            AdminResponses.await(result.partitionResult(partition))
+                                    .offset());
+                } catch (RetriableException e) {
+                    LOG.debug("{} is not available", partition, e);
+                }
+            }
+        }
+        return ends;
+    }
+
+    static List<TopicPartition> partitions(String topic, int count) {
+        return IntStream.range(0, count)
+                .mapToObj(index -> new TopicPartition(topic, index))
+                .toList();
+    }
+
+    static List<TopicPartition> partitions(Collection<TopicImage> topics) {
+        return topics.stream()
+                .flatMap(topic -> partitions(topic.name(), topic.partitions().size()).stream())
+                .toList();
+    }
+
+    /** Returns the topics of this cluster whose marks meet a condition. */
+    static List<TopicImage> marked(ClusterImage image, Predicate<CopyMark> condition) {
+        return image.topics().values().stream()
+                .filter(topic -> condition.test(StandbyMarks.of(image, topic.name())))
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        Stream.of(primary, own).filter(Objects::nonNull).forEach(ClusterLogs::close);
+    }
+}

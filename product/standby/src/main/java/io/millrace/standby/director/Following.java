@@ -1,0 +1,253 @@
+package io.millrace.standby.director;
+
+import io.millrace.broker.restore.TakeCutOperation;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.cluster.ClusterCopy;
+import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.GroupPositions;
+import io.millrace.migration.cluster.PolicyReader;
+import io.millrace.migration.schemas.ClusterSchemas;
+import io.millrace.migration.schemas.SchemaImport;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.OperationNotAttemptedException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Follows the primary from cut to cut. When the leaders have copied the records of one, it is saved, and the groups get its offsets. So no group is
+ * ahead of the records that a forced promotion keeps. Used by the director's thread.
+ */
+final class Following {
+    private static final long METADATA_INTERVAL_MS = 5_000;
+
+    private final Clusters clusters;
+    private final CopiedTopics topics;
+    private final SavedCut saved;
+    private final UserCopy users;
+    private final boolean isWholeCluster;
+    private ClusterPolicies policies = ClusterPolicies.NONE;
+    private List<GroupPositions> groups = List.of();
+    private @Nullable Copiers copiers;
+    private Optional<Pending> pending = Optional.empty();
+    private long metadataDueMs = steadyMs();
+    private final Map<TopicPartition, Long> primaryEnds = new HashMap<>();
+    private Map<TopicPartition, Long> ownEnds = Map.of();
+    private Set<String> stopped = Set.of();
+
+    /** They need the primary to be constructed. */
+    private record Copiers(ClusterCopy cluster, ClusterSchemas schemas, SchemaImport registry) {}
+
+    /** @param topicIds those of this cluster's topics at the time, by name */
+    private record Pending(TakeCutOperation.Cut cut, Map<String, Uuid> topicIds, long timeMs) {}
+
+    Following(Clusters clusters, EffectiveConfig config, StandbyLink link) {
+        this.clusters = clusters;
+        this.topics = new CopiedTopics(clusters, config, link);
+        this.saved = new SavedCut(clusters);
+        this.users = new UserCopy(clusters, link);
+        this.isWholeCluster = link.included().isEmpty();
+    }
+
+    private static long steadyMs() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
+    }
+
+    /** Lets the next round read everything again, and take a new cut. */
+    void refresh() {
+        metadataDueMs = steadyMs();
+        pending = Optional.empty();
+    }
+
+    /** Returns the ends of the cut that this round has saved, if any. */
+    Optional<Map<TopicPartition, Long>> round(StandbyLink link) {
+        saved.renewIfDue(Clusters.partitions(Clusters.marked(clusters.metadata.image(), CopyMark::isCopy)), steadyMs());
+        if (copiers != null) {
+            copiers.cluster().renewOffsets(new ClusterSnapshot(List.of(), List.of(), groups, policies));
+        }
+        boolean withMetadata = steadyMs() >= metadataDueMs;
+        Primary primary = clusters.describePrimary(withMetadata);
+        if (link.phase() == StandbyLink.Phase.FOLLOWING
+                && primary.standbyOf()
+                        .equals(clusters.metadata.image().clusterId().toString())) {
+            throw new MigrationException(
+                    "The primary is still the standby of this cluster. Finish its promotion with 'millrace standby promote' there");
+        }
+        if (withMetadata) {
+            // The defaults are read first, so that a topic keeps its retention before a shorter default arrives.
+            readPolicies();
+            topics.update(link, primary, steadyMs());
+            copyPolicies(primary);
+            metadataDueMs = steadyMs() + METADATA_INTERVAL_MS;
+        }
+        List<TopicImage> copies = CopiedTopics.following(clusters.latest(), primary);
+        measure(copies);
+        if (pending.isEmpty()) {
+            pending = takeCut(
+                    copies.stream()
+                            .filter(topic -> !stopped.contains(topic.name()))
+                            .toList(),
+                    primary);
+            ownEnds = Clusters.ends(clusters.own(), Clusters.partitions(copies));
+        }
+        return pending.flatMap(this::saveIfReached);
+    }
+
+    private Copiers copiers() {
+        if (copiers == null) {
+            copiers = new Copiers(
+                    clusters.newCopy(clusters.primary()),
+                    new ClusterSchemas(clusters.primary()),
+                    new SchemaImport(clusters.own(), SchemaImport.Purpose.MIGRATE, clusters.warnings));
+        }
+        return copiers;
+    }
+
+    private void readPolicies() {
+        if (isWholeCluster) {
+            ClusterPolicies read =
+                    new PolicyReader(clusters.primary().admin(), "primary", true, clusters.warnings).read(policies);
+            policies = new ClusterPolicies(read.acls(), read.quotas(), Map.of(), read.configs(), read.userGroups());
+        }
+    }
+
+    private void copyPolicies(Primary primary) {
+        if (isWholeCluster) {
+            users.copy(primary.users());
+            copiers().cluster().copyGroupsAndPolicies(new ClusterSnapshot(List.of(), List.of(), List.of(), policies));
+        }
+    }
+
+    private void measure(List<TopicImage> copies) {
+        List<TopicPartition> partitions = Clusters.partitions(copies);
+        ownEnds = Clusters.ends(clusters.own(), partitions);
+        primaryEnds.keySet().retainAll(Set.copyOf(partitions));
+        primaryEnds.putAll(Clusters.ends(clusters.primary(), partitions));
+        stopped = Stream.concat(
+                        clusters
+                                .own()
+                                .admin()
+                                .call(StandbyStatus.TYPE, new OperationType.Empty())
+                                .stoppedTopics()
+                                .stream(),
+                        topics.exceptions().values().stream())
+                .map(StandbyStatus.Topic::name)
+                .collect(Collectors.toSet());
+    }
+
+    /** Returns empty if the primary has partitions that the cut lacks, because its transactions may have records there. */
+    private Optional<Pending> takeCut(List<TopicImage> copies, Primary primary) {
+        long timeMs = clusters.metadata.clock().millis();
+        List<String> ids = copies.stream()
+                .map(topic -> Objects.requireNonNull(primary.topics().get(topic.name()))
+                        .id())
+                .toList();
+        TakeCutOperation.Cut cut;
+        try {
+            cut = clusters.primary().admin().call(TakeCutOperation.TYPE, new TakeCutOperation.Request(ids));
+        } catch (OperationNotAttemptedException e) {
+            throw new MigrationException(
+                    "Records are copied, but the offsets of groups wait for a partition of the primary. "
+                            + e.getMessage(),
+                    e);
+        }
+        if (topics.lacksPartitions(clusters.metadata.image(), clusters.describePrimary(false))) {
+            metadataDueMs = steadyMs();
+            return Optional.empty();
+        }
+        copiers().schemas().copyChanges(copiers().registry(), clusters.warnings);
+        return Optional.of(
+                new Pending(cut, copies.stream().collect(Collectors.toMap(TopicImage::name, TopicImage::id)), timeMs));
+    }
+
+    private Optional<Map<TopicPartition, Long>> saveIfReached(Pending awaited) {
+        ClusterImage image = clusters.metadata.image();
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        awaited.cut().ends().forEach((name, offsets) -> {
+            if (!stopped.contains(name)
+                    && image.topic(name)
+                            .map(TopicImage::id)
+                            .equals(Optional.ofNullable(awaited.topicIds().get(name)))) {
+                Clusters.partitions(name, offsets.size())
+                        .forEach(partition -> ends.put(partition, offsets.get(partition.partition())));
+            }
+        });
+        ends.forEach((partition, end) -> primaryEnds.merge(partition, end, Math::max));
+        if (ends.entrySet().stream().anyMatch(end -> ownEnds.getOrDefault(end.getKey(), -1L) < end.getValue())) {
+            return Optional.empty();
+        }
+        saved.save(ends, awaited.timeMs());
+        groups = awaited.cut().groups().stream()
+                .filter(group -> !group.name().equals(SavedCut.GROUP))
+                .map(group -> new GroupPositions(
+                        group.name(),
+                        group.isShareGroup(),
+                        group.positions().stream()
+                                .filter(position -> ends.containsKey(position.partition()))
+                                .collect(Collectors.toMap(
+                                        TakeCutOperation.Position::partition,
+                                        position -> new OffsetAndMetadata(position.offset(), position.metadata())))))
+                .filter(group -> !group.offsets().isEmpty())
+                .toList();
+        copiers().cluster().overwriteGroups(groups);
+        pending = Optional.empty();
+        return Optional.of(ends);
+    }
+
+    long cutTimeMs() {
+        return saved.timeMs();
+    }
+
+    /** Whether a topic of the primary is not copied now. */
+    boolean hasStoppedTopics() {
+        return stopped.stream()
+                .anyMatch(name -> Optional.ofNullable(topics.exceptions().get(name))
+                        .filter(topic -> topic.state().equals(StandbyStatus.DELETED))
+                        .isEmpty());
+    }
+
+    List<StandbyStatus.Topic> rows() {
+        ClusterImage image = clusters.metadata.image();
+        Map<String, StandbyStatus.Topic> rows = new TreeMap<>(topics.exceptions());
+        Clusters.marked(image, CopyMark::isReadOnly)
+                .forEach(topic -> rows.putIfAbsent(topic.name(), row(topic, StandbyMarks.of(image, topic.name()))));
+        return List.copyOf(rows.values());
+    }
+
+    private StandbyStatus.Topic row(TopicImage topic, CopyMark mark) {
+        long lag = 0;
+        long atRisk = 0;
+        for (TopicPartition partition : Clusters.partitions(List.of(topic))) {
+            Long end = primaryEnds.get(partition);
+            if (end == null) {
+                return new StandbyStatus.Topic(
+                        topic.name(), StandbyStatus.FOLLOWING, StandbyStatus.UNKNOWN, StandbyStatus.UNKNOWN, "");
+            }
+            long complete = saved.offset(partition, mark);
+            long own = ownEnds.getOrDefault(partition, complete);
+            lag += Math.max(0, end - own);
+            atRisk += Math.max(0, Math.max(end, own) - complete);
+        }
+        return new StandbyStatus.Topic(topic.name(), StandbyStatus.FOLLOWING, lag, atRisk, "");
+    }
+}

@@ -1,0 +1,39 @@
+package io.millrace.standby.director;
+
+import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.GroupPositions;
+import io.millrace.migration.cluster.SnapshotReader;
+import io.millrace.migration.cluster.TopicDefinition;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.TopicPartition;
+
+/** Moves the groups of this cluster back before its logs are truncated. They would otherwise skip the records that get those offsets. */
+final class GroupRewind {
+    private GroupRewind() {}
+
+    /** @param limits the new ends of the partitions that are truncated */
+    static void run(Clusters clusters, Map<TopicPartition, Long> limits) {
+        if (limits.isEmpty()) {
+            return;
+        }
+        var reader = new SnapshotReader(clusters.own(), clusters.warnings);
+        List<TopicDefinition> topics = reader.topics(
+                limits.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()));
+        List<GroupPositions> ahead = reader.snapshot(topics, ClusterPolicies.NONE).groups().stream()
+                .map(group -> new GroupPositions(
+                        group.group(),
+                        group.share(),
+                        group.offsets().entrySet().stream()
+                                .filter(each ->
+                                        each.getValue().offset() > limits.getOrDefault(each.getKey(), Long.MAX_VALUE))
+                                .collect(Collectors.toMap(
+                                        Map.Entry::getKey,
+                                        each -> new OffsetAndMetadata(limits.getOrDefault(each.getKey(), 0L))))))
+                .filter(group -> !group.offsets().isEmpty())
+                .toList();
+        clusters.newCopy(clusters.own()).overwriteGroups(ahead);
+    }
+}

@@ -1,0 +1,267 @@
+package io.millrace.standby.records;
+
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.migration.records.ImportRequests;
+import io.millrace.migration.records.PartitionRange;
+import io.millrace.migration.records.RawBatches;
+import io.millrace.protocol.LeaderClient;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.replication.follower.FetchPosition;
+import io.millrace.replication.follower.ReplicaId;
+import io.millrace.replication.partition.FollowerPosition;
+import io.millrace.replication.partition.Partition;
+import io.millrace.replication.partition.PartitionAppend;
+import io.millrace.storage.LogAppend;
+import io.millrace.storage.LogPosition;
+import io.millrace.storage.LogSlice;
+import io.millrace.storage.PartitionLog;
+import io.millrace.storage.verification.LogProducer;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The copy of one partition while this broker leads it. Each start compares the last batch with the primary's, because a primary that has lost
+ * records can give their offsets to others. One thread at a time uses it, except for {@link #problem} and {@link #end}.
+ */
+final class CopiedPartition {
+    private static final Logger LOG = LoggerFactory.getLogger(CopiedPartition.class);
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long STOPPED_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final String ADVICE =
+            " The copy is kept. To use it, promote this cluster. To copy the topic again, delete it here.";
+    private static final CompletableFuture<Errors> NO_APPEND = CompletableFuture.completedFuture(Errors.NONE);
+
+    private final Partition partition;
+    private final ReplicaId source;
+    private volatile Optional<String> problem = Optional.empty();
+    private volatile boolean hasEnded;
+    private long retryNanos = System.nanoTime();
+
+    /** The end of the log, when the appends in progress are done. */
+    private long end;
+
+    /** The header of the last batch, until the primary has confirmed it. */
+    private Optional<ByteBuffer> unconfirmed = Optional.empty();
+
+    /** The primary's log start, if it has deleted records that this log lacks. Otherwise at most {@link #end}. */
+    private long sourceStart;
+
+    CopiedPartition(Partition partition) {
+        this.partition = partition;
+        this.source = new ReplicaId(
+                Uuid.fromString(partition.copyRole().mark().sourceId()),
+                partition.id().partition());
+    }
+
+    ReplicaId source() {
+        return source;
+    }
+
+    TopicPartition name() {
+        return partition.id().topicPartition();
+    }
+
+    Optional<String> problem() {
+        return problem;
+    }
+
+    void end() {
+        hasEnded = true;
+    }
+
+    boolean hasEnded() {
+        return hasEnded;
+    }
+
+    /** Opens the log if necessary. */
+    boolean isReady() {
+        return System.nanoTime() - retryNanos >= 0
+                && partition.logAfterTruncation().state() == Future.State.SUCCESS
+                && partition.check(RecordBatch.NO_PARTITION_LEADER_EPOCH) == Errors.NONE;
+    }
+
+    void retryLater() {
+        retryNanos = System.nanoTime() + (problem.isPresent() ? STOPPED_RETRY_NANOS : RETRY_NANOS);
+    }
+
+    void stop(String reason) {
+        if (problem.isEmpty()) {
+            LOG.warn("The copy of {} has stopped. {}", name(), reason);
+        }
+        problem = Optional.of("Partition " + name().partition() + ": " + reason);
+    }
+
+    private PartitionLog log() {
+        return Objects.requireNonNull(partition.logIfOpen());
+    }
+
+    /** Continues at the end of the log. Returns false if that cannot be read now. */
+    boolean start() {
+        LogPosition logEnd = log().end();
+        end = logEnd.offset();
+        sourceStart = 0;
+        try {
+            unconfirmed = end > log().localStartOffset() ? lastHeader(logEnd) : Optional.empty();
+            return true;
+        } catch (IOException | KafkaException e) {
+            stop("Its last batch cannot be read: " + e.getMessage() + '.');
+            return false;
+        }
+    }
+
+    private Optional<ByteBuffer> lastHeader(LogPosition logEnd) throws IOException {
+        LogSlice slice = partition.read(logEnd.offset() - 1, 1, logEnd, true);
+        try {
+            ByteBuffer header = ByteBuffer.allocate(RecordBatchFormat.HEADER_SIZE);
+            while (!slice.isEmpty() && header.hasRemaining()) {
+                slice.copyTo(header, header.position());
+            }
+            return slice.isEmpty() ? Optional.empty() : Optional.of(header.flip());
+        } finally {
+            slice.release();
+        }
+    }
+
+    FetchPosition position() {
+        long offset = unconfirmed.isPresent() ? end - 1 : Math.max(end, sourceStart);
+        return new FetchPosition(
+                new FollowerPosition(RecordBatch.NO_PARTITION_LEADER_EPOCH, -1, offset, offset), -1, null);
+    }
+
+    /** Appends the batches of a response. Returns empty if the partition has to start again. */
+    Optional<CompletableFuture<Errors>> receive(FetchResponseData.PartitionData data, ClusterLogs primary) {
+        Errors error = Errors.forCode(data.errorCode());
+        if (hasEnded || error.exception() instanceof RetriableException) {
+            return Optional.empty();
+        }
+        try {
+            if (error == Errors.OFFSET_OUT_OF_RANGE) {
+                return skipDeleted(primary) ? Optional.of(NO_APPEND) : Optional.empty();
+            }
+            error.maybeThrow();
+            return append(RawBatches.split(
+                    LeaderClient.records(data),
+                    new PartitionRange(name(), position().replica().fetchOffset(), Long.MAX_VALUE, false)));
+        } catch (KafkaException | MigrationException e) {
+            stop("It cannot be read from the primary: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Returns false if the primary's log is shorter than this one. */
+    private boolean skipDeleted(ClusterLogs primary) {
+        sourceStart = primary.startOffset(name());
+        if (sourceStart < end) {
+            stop("The primary ends at offset " + primary.endOffset(name()) + ", before the copy's end " + end + '.'
+                    + ADVICE);
+            return false;
+        }
+        unconfirmed = Optional.empty();
+        return true;
+    }
+
+    private Optional<CompletableFuture<Errors>> append(List<ByteBuffer> fetched) {
+        List<ByteBuffer> batches = fetched;
+        if (unconfirmed.isPresent() && !fetched.isEmpty()) {
+            if (!LastBatch.matches(
+                    unconfirmed.get(), fetched.getFirst(), partition.settings().compacted())) {
+                stop("The primary has another record at offset " + (end - 1) + ", so it has lost records." + ADVICE);
+                return Optional.empty();
+            }
+            unconfirmed = Optional.empty();
+            batches = fetched.stream()
+                    .filter(batch -> RawBatches.endOffset(batch) > end)
+                    .toList();
+        }
+        if (unconfirmed.isPresent()) {
+            return Optional.of(NO_APPEND);
+        }
+        if (batches.isEmpty() && sourceStart <= end) {
+            problem = Optional.empty();
+            return Optional.of(NO_APPEND);
+        }
+        var requests = new ImportRequests(end);
+        long firstStart = end == 0 ? sourceStart : 0;
+        if (sourceStart > end) {
+            coverDeleted(requests);
+        }
+        batches.forEach(requests::add);
+        CompletableFuture<Errors> last = NO_APPEND;
+        for (List<ByteBuffer> request : requests.batchesByRequest()) {
+            end = RawBatches.endOffset(request.getLast());
+            var append = new Append(
+                    RawBatches.join(request), firstStart > 0 ? PartitionAppend.ACKS_ALL : PartitionAppend.ACKS_LEADER);
+            partition.append(append);
+            last = append.done;
+        }
+        return Optional.of(last.thenApply(error -> appended(error, firstStart)));
+    }
+
+    /** The markers of open transactions may be among the deleted records, so these are aborted. */
+    private void coverDeleted(ImportRequests requests) {
+        long offset = end;
+        if (end > 0) {
+            LOG.warn(
+                    "{}: the primary has deleted the offsets {} to {} before they were copied",
+                    name(),
+                    end,
+                    sourceStart - 1);
+            for (LogProducer producer : log().producers().join()) {
+                if (producer.transactionStart() >= 0 && offset < sourceStart) {
+                    requests.add(RawBatches.abortMarker(offset++, producer.producerId(), producer.epoch()));
+                }
+            }
+        }
+        requests.skipTo(sourceStart);
+    }
+
+    /** A new copy starts where the primary does. */
+    private Errors appended(Errors error, long firstStart) {
+        if (error == Errors.NONE) {
+            problem = Optional.empty();
+            if (firstStart > 0) {
+                partition.deleteBefore(firstStart, new CompletableFuture<Long>().orTimeout(1, TimeUnit.MINUTES));
+            }
+        }
+        return error;
+    }
+
+    void appendFailed(Errors error) {
+        if (error != Errors.NOT_LEADER_OR_FOLLOWER && error != Errors.OFFSET_OUT_OF_RANGE && !hasEnded) {
+            stop("This cluster cannot store its records (" + error + "). See 'millrace doctor'.");
+        }
+    }
+
+    private static final class Append extends PartitionAppend {
+        private final CompletableFuture<Errors> done = new CompletableFuture<>();
+
+        Append(ByteBuffer batches, short acks) {
+            super(batches, LogAppend.Origin.IMPORT, acks);
+        }
+
+        @Override
+        protected void bufferFree() {}
+
+        @Override
+        protected void completed(Errors error, @Nullable String message, long baseOffset, long appendTimeMs) {
+            done.complete(error);
+        }
+    }
+}

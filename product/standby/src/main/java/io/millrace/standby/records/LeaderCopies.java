@@ -1,0 +1,177 @@
+package io.millrace.standby.records;
+
+import io.millrace.metadata.standby.CopyMark;
+import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.records.ClusterLogs;
+import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.replication.Replicas;
+import io.millrace.replication.partition.Partition;
+import io.millrace.standby.operation.LinkSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicCollection;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.UnknownTopicIdException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives each copied partition that this broker leads to the fetcher for its leader in the primary. Has a thread. Safe for any thread. */
+public final class LeaderCopies implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaderCopies.class);
+    private static final long ROUND_MS = 200;
+    private static final long FAILURE_PAUSE_MS = 1_000;
+
+    private final StandbyLink link;
+    private final Replicas replicas;
+    private final Thread thread;
+    private final AtomicBoolean havePartitionsChanged = new AtomicBoolean(true);
+    private final Map<Partition, CopiedPartition> partitions = new ConcurrentHashMap<>();
+
+    /** The partitions that no fetcher has. */
+    private final Set<CopiedPartition> unassigned = ConcurrentHashMap.newKeySet();
+
+    /** Used by the thread. */
+    private final Map<Node, CopyFetcher> fetchers = new HashMap<>();
+
+    private volatile boolean isClosed;
+
+    public LeaderCopies(StandbyLink link, Replicas replicas) {
+        this.link = link;
+        this.replicas = replicas;
+        this.thread = Thread.ofPlatform().daemon().name("standby-copies").unstarted(this::run);
+        thread.start();
+    }
+
+    public void partitionsChanged() {
+        havePartitionsChanged.set(true);
+    }
+
+    public List<StandbyStatus.Topic> stoppedTopics() {
+        return partitions.values().stream()
+                .flatMap(copy -> copy.problem().stream()
+                        .map(problem -> new StandbyStatus.Topic(
+                                copy.name().topic(),
+                                StandbyStatus.STOPPED,
+                                StandbyStatus.UNKNOWN,
+                                StandbyStatus.UNKNOWN,
+                                problem)))
+                .toList();
+    }
+
+    private void run() {
+        while (!isClosed) {
+            try (ClusterLogs primary = LinkSettings.connect(link.primary())) {
+                follow(primary);
+            } catch (KafkaException e) {
+                LOG.debug("Cannot connect to the primary. The director reports that", e);
+                pause(FAILURE_PAUSE_MS);
+            }
+        }
+    }
+
+    private void follow(ClusterLogs primary) {
+        while (!isClosed) {
+            try {
+                if (havePartitionsChanged.getAndSet(false)) {
+                    findPartitions();
+                }
+                assign(primary);
+                pause(ROUND_MS);
+            } catch (KafkaException e) {
+                LOG.debug("Cannot find the leaders of the primary. The director reports that", e);
+                pause(FAILURE_PAUSE_MS);
+            }
+        }
+        partitions.values().forEach(CopiedPartition::end);
+        fetchers.values().forEach(CopyFetcher::close);
+        fetchers.values().forEach(CopyFetcher::awaitEnd); // they have borrowed connections
+    }
+
+    private static void pause(long ms) {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(ms));
+    }
+
+    private void findPartitions() {
+        Set<Partition> led = replicas.partitions()
+                .filter(partition -> partition.copyRole().mark().role() == CopyMark.Role.COPY
+                        && partition.leader() == replicas.brokerId())
+                .collect(Collectors.toSet());
+        partitions.entrySet().removeIf(each -> {
+            boolean hasEnded = !led.contains(each.getKey());
+            if (hasEnded) {
+                each.getValue().end();
+                unassigned.remove(each.getValue());
+            }
+            return hasEnded;
+        });
+        for (Partition partition : led) {
+            if (!partitions.containsKey(partition)) {
+                var copy = new CopiedPartition(partition);
+                partitions.put(partition, copy);
+                unassigned.add(copy);
+            }
+        }
+    }
+
+    /** Topics are looked up by their ids, so nothing is fetched from another cluster or from a new topic of the same name. */
+    private void assign(ClusterLogs primary) {
+        unassigned.removeIf(CopiedPartition::hasEnded);
+        List<CopiedPartition> ready =
+                unassigned.stream().filter(CopiedPartition::isReady).toList();
+        if (ready.isEmpty()) {
+            return;
+        }
+        Map<Uuid, KafkaFuture<TopicDescription>> topics = primary.admin()
+                .describeTopics(TopicCollection.ofTopicIds(
+                        ready.stream().map(copy -> copy.source().topicId()).collect(Collectors.toSet())))
+                .topicIdValues();
+        for (CopiedPartition copy : ready) {
+            Optional<Node> leader = leader(topics, copy);
+            if (leader.isPresent() && copy.start()) {
+                unassigned.remove(copy);
+                fetchers.computeIfAbsent(leader.get(), node -> new CopyFetcher(primary, node, unassigned::add))
+                        .add(copy);
+            } else {
+                copy.retryLater();
+            }
+        }
+    }
+
+    private static Optional<Node> leader(Map<Uuid, KafkaFuture<TopicDescription>> topics, CopiedPartition copy) {
+        try {
+            return AdminResponses.await(topics.get(copy.source().topicId())).partitions().stream()
+                    .filter(info -> info.partition() == copy.source().partition())
+                    .flatMap(info -> Stream.ofNullable(info.leader()))
+                    .filter(node -> !node.isEmpty())
+                    .findFirst();
+        } catch (UnknownTopicIdException | UnknownTopicOrPartitionException deleted) {
+            return Optional.empty();
+        } catch (AuthorizationException e) {
+            copy.stop("The primary refuses to describe it: " + e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /** Does not wait. The thread is not interrupted, because that would close the files of logs. */
+    @Override
+    public void close() {
+        isClosed = true;
+        LockSupport.unpark(thread);
+    }
+}

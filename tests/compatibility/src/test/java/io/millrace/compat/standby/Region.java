@@ -1,0 +1,128 @@
+package io.millrace.compat.standby;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.compat.Checkout;
+import io.millrace.compat.ClusterMetadata;
+import io.millrace.compat.ForkedCommand;
+import io.millrace.compat.JavaClients;
+import io.millrace.compat.StartedBroker;
+import io.millrace.compat.StartedCluster;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.awaitility.Awaitility;
+
+/** One of the two clusters, with the commands of its operator. */
+record Region(StartedCluster cluster, Optional<Path> login) implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofMinutes(3);
+
+    private static final Map<String, String> SETTINGS = Map.of(
+            "offsets.topic.num.partitions",
+            "2",
+            "transaction.state.log.num.partitions",
+            "2",
+            "group.initial.rebalance.delay.ms",
+            "0");
+
+    static Region single(String name) {
+        return new Region(StartedCluster.start(name, 1, SETTINGS), Optional.empty());
+    }
+
+    static Region withMetrics(String name, int port) {
+        Map<String, String> settings = new HashMap<>(SETTINGS);
+        settings.put("metrics.listen", Integer.toString(port));
+        return new Region(StartedCluster.start(name, 1, settings), Optional.empty());
+    }
+
+    /** Starts three brokers with TLS and logins. */
+    static Region secured(String name) throws IOException {
+        Map<String, String> settings = new HashMap<>(SETTINGS);
+        settings.put("listener.security.protocol.map", "PLAINTEXT:SASL_SSL");
+        var cluster = StartedCluster.start(name, 1, settings);
+        try {
+            Path data = cluster.broker(0).home().resolve("data");
+            cluster.logIn(data.resolve("client.properties"));
+            settings.put("join.key.file", data.resolve("meta/cluster.key").toString());
+            cluster.addBroker(name, settings);
+            cluster.addBroker(name, settings);
+            ClusterMetadata.awaitThreeVoters(cluster.clients());
+            return new Region(cluster, Optional.of(data.resolve("client.properties")));
+        } catch (IOException | RuntimeException | Error e) {
+            cluster.killIfAlive();
+            throw e;
+        }
+    }
+
+    JavaClients clients() {
+        return cluster.clients();
+    }
+
+    ForkedCommand.Result millrace(String... arguments) {
+        List<String> command =
+                new ArrayList<>(List.of(Checkout.root().resolve("millrace").toString()));
+        command.addAll(List.of(arguments));
+        command.addAll(List.of("--timeout", "60", "--bootstrap", cluster.bootstrap()));
+        login.ifPresent(file -> command.addAll(List.of("--client-config", file.toString())));
+        return ForkedCommand.of(command).timeout(LIMIT).run();
+    }
+
+    ForkedCommand.Result follow(Region primary, String... options) {
+        List<String> arguments = new ArrayList<>(List.of("standby", "create", "--from", primary.cluster.bootstrap()));
+        primary.login.ifPresent(file -> arguments.addAll(List.of("--from-config", file.toString())));
+        arguments.addAll(List.of(options));
+        return millrace(arguments.toArray(String[]::new)).assertSucceeded();
+    }
+
+    JsonNode status() {
+        ForkedCommand.Result result = millrace("standby", "status", "--json");
+        try {
+            return new JsonMapper().readTree(result.out());
+        } catch (IOException e) {
+            throw new AssertionError(result.describe(), e);
+        }
+    }
+
+    /** Waits until the text of the status has all these parts. */
+    void awaitStatus(String... parts) {
+        Awaitility.await()
+                .atMost(LIMIT)
+                .pollInSameThread()
+                .untilAsserted(
+                        () -> assertThat(millrace("standby", "status").out()).contains(parts));
+    }
+
+    /** Waits until a forced promotion would keep all that the primary has acknowledged so far. */
+    void awaitCut() {
+        long startNanos = System.nanoTime();
+        Awaitility.await().atMost(LIMIT).pollInSameThread().untilAsserted(() -> {
+            long waitedMs = Duration.ofNanos(System.nanoTime() - startNanos).toMillis();
+            JsonNode status = status();
+            assertThat(status.path("lagMs").asLong(Long.MAX_VALUE))
+                    .as("%s", status)
+                    .isLessThan(waitedMs);
+            assertThat(status.findValuesAsText("state")).as("%s", status).containsOnly("following");
+        });
+    }
+
+    void kill() {
+        cluster.brokers().stream().filter(StartedBroker::isAlive).forEach(StartedBroker::kill);
+    }
+
+    void startAgain() {
+        cluster.brokers().forEach(StartedBroker::launch);
+        cluster.brokers().forEach(StartedBroker::awaitReady);
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

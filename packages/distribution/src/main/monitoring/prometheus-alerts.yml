@@ -244,6 +244,20 @@ groups:
         annotations:
           summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}The cluster has no recent restore point"
           description: "`millrace doctor` names the cause."
+      - alert: MillraceStandbyStopped
+        expr: max by (job, namespace, cluster_name) (millrace_standby_problems) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}The standby has stopped copying some or all topics"
+          description: "`millrace standby status` names the cause, and what a failover would lose."
+      - alert: MillraceStandbyBehind
+        expr: max by (job, namespace, cluster_name) (millrace_standby_lag_seconds) > 60
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}The standby is {{ $value | humanizeDuration }} behind its primary"
+          description: "`millrace standby status` shows the lag of each topic."
       - alert: MillraceCertificateExpires
         expr: millrace_tls_certificate_expiry_timestamp_seconds - time() < 14 * 86400
         labels: {severity: warning}

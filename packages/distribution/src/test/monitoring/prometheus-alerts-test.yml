@@ -204,3 +204,25 @@ tests:
             exp_annotations:
               summary: "The disk of /d on a has only 2% free"
               description: "Add space, or shorten the retention of the largest topics: `millrace topic top --by size`."
+  - interval: 1m
+    input_series:
+      - {series: 'millrace_standby_problems{job="millrace", instance="a"}', values: '0x9 1x10'}
+      - {series: 'millrace_standby_problems{job="millrace", instance="b"}', values: '0x20'}
+      - {series: 'millrace_standby_lag_seconds{job="millrace", instance="a"}', values: '1 90 1x7 120x10'}
+    alert_rule_test:
+      - {eval_time: 9m, alertname: MillraceStandbyStopped}
+      - {eval_time: 9m, alertname: MillraceStandbyBehind}
+      - eval_time: 12m
+        alertname: MillraceStandbyStopped
+        exp_alerts:
+          - exp_labels: {severity: critical, job: millrace}
+            exp_annotations:
+              summary: "The standby has stopped copying some or all topics"
+              description: "`millrace standby status` names the cause, and what a failover would lose."
+      - eval_time: 18m
+        alertname: MillraceStandbyBehind
+        exp_alerts:
+          - exp_labels: {severity: warning, job: millrace}
+            exp_annotations:
+              summary: "The standby is 2m 0s behind its primary"
+              description: "`millrace standby status` shows the lag of each topic."

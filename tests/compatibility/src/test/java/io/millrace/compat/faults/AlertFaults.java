@@ -233,6 +233,11 @@ final class AlertFaults implements AutoCloseable {
         restart(cluster.broker(2));
     }
 
+    void restartBroker() {
+        cluster.broker(1).kill();
+        restart(cluster.broker(1));
+    }
+
     void killMajority() {
         cluster.broker(1).kill();
         cluster.broker(2).kill();

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -81,7 +82,7 @@ class AlertsIT {
                     new Case(faults -> faults.fillDiskExcept(8), "job='single'", "DiskFillsUp")),
             List.of(
                     new Case(AlertFaults::blockUploads, "broker_index='0'", "UploadsFail"),
-                    new Case(faults -> faults.fillDiskExcept(1), "job='single'", "LogDirectoryFull"),
+                    new Case(faults -> faults.fillDiskExcept(1), "job='single'", "LogDirectoryFull", "DiskAlmostFull"),
                     new Case(
                             AlertFaults::stopBroker,
                             "job='millrace'",
@@ -99,9 +100,13 @@ class AlertsIT {
                             "DamageNotRepaired",
                             "UnknownLogs"),
                     new Case(AlertFaults::restartWithoutDisk, "job='single'", "LogDirectoryOffline")),
+            List.of(new Case(NOTHING, AlertFaults::restartBroker, "broker_index='1'", List.of("BrokerRestarts"))),
             List.of(
                     new Case(AlertFaults::killMajority, "job='millrace'", "NoController"),
                     new Case(AlertFaults::stopSingleBroker, "job='single'", "ClusterAbsent")));
+
+    /** These need other clusters. Other tests check their metrics, and promtool checks the rules. */
+    private static final List<String> TESTED_APART = List.of("BrokerSlow", "StandbyStopped", "StandbyBehind");
 
     @Test
     void everyRuleHasACase() throws IOException {
@@ -110,9 +115,9 @@ class AlertsIT {
                         .results()
                         .map(rule -> rule.group(1)))
                 .doesNotHaveDuplicates()
-                .hasSameElementsAs(STAGES.stream()
-                        .flatMap(List::stream)
-                        .flatMap(each -> each.alerts().stream())
+                .hasSameElementsAs(Stream.concat(
+                                STAGES.stream().flatMap(List::stream).flatMap(each -> each.alerts().stream()),
+                                TESTED_APART.stream())
                         .map(name -> "Millrace" + name)
                         .toList());
     }

@@ -33,12 +33,12 @@ record Region(StartedCluster cluster, Optional<Path> login) implements AutoClose
             "0");
 
     static Region single(String name) {
-        return new Region(StartedCluster.start(name, 1, SETTINGS), Optional.empty());
+        return single(name, Map.of());
     }
 
-    static Region withMetrics(String name, int port) {
+    static Region single(String name, Map<String, String> further) {
         Map<String, String> settings = new HashMap<>(SETTINGS);
-        settings.put("metrics.listen", Integer.toString(port));
+        settings.putAll(further);
         return new Region(StartedCluster.start(name, 1, settings), Optional.empty());
     }
 

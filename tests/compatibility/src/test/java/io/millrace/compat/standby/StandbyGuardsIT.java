@@ -115,7 +115,8 @@ class StandbyGuardsIT {
     void stopsAtAPrimaryThatHasLostRecordsOrIsAnotherCluster() throws IOException {
         int metricsPort = FreePort.next();
         try (var primary = Region.single("guards-primary");
-                var standby = Region.withMetrics("guards-standby", metricsPort)) {
+                var standby =
+                        Region.single("guards-standby", Map.of("metrics.listen", Integer.toString(metricsPort)))) {
             Path data = primary.cluster().broker(0).home().resolve("data");
             Path earlier = data.resolveSibling("earlier");
             write(primary, "orders", List.of("a"));

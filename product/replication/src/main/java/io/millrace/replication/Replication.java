@@ -208,6 +208,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
      * @return false if the fetch must be rejected: the follower may have committed records that this leader lacks
      */
     public boolean compare(Partition partition, int leaderEpoch, FollowerLog follower) {
+        partition.attach(services); // requests find a new partition before this listener gets its image
         if (image.featureLevel() < FeatureLevel.DISK_FAULTS) {
             return true;
         }

@@ -144,9 +144,7 @@ final class BrokerStartup {
     }
 
     private Started start() throws IOException {
-        UpgradableMetadataLog.repairIdentityFiles(config.metadataDirectory());
-        LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
-        LogDirOwners.check(config.metadataDirectory(), config.directories());
+        checkDirectories();
         Network network = openNetwork();
         Metadata metadata = openMetadata(network);
         opened.add(ClockWatch.start(metadata.node().metadata(), metadata.config(), config.metadataDirectory()));
@@ -185,11 +183,7 @@ final class BrokerStartup {
                 failure,
                 opened);
         ClusterActivity activity = monitoring.activity();
-        var standby = new Standby(
-                metadata.brokerId(),
-                metadata.log(),
-                metadata.config(),
-                storage.logDirs().replicas());
+        Standby standby = newStandby(metadata, storage);
         Extensions extensions = extend(network, brokers, services, shares, activity, registry.router(), standby);
         OperationDispatcher operations = OperationTable.dispatcher(
                 config, metadata, brokers, services.components().groups(), extensions);
@@ -218,6 +212,20 @@ final class BrokerStartup {
                 clientProperties,
                 registry,
                 http.start(network, metadata, storage, brokers, dispatcher, operations, activity));
+    }
+
+    private void checkDirectories() throws IOException {
+        UpgradableMetadataLog.repairIdentityFiles(config.metadataDirectory());
+        LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
+        LogDirOwners.check(config.metadataDirectory(), config.directories());
+    }
+
+    private static Standby newStandby(Metadata metadata, Storage storage) {
+        return new Standby(
+                metadata.brokerId(),
+                metadata.log(),
+                metadata.config(),
+                storage.logDirs().replicas());
     }
 
     private Network openNetwork() throws IOException {

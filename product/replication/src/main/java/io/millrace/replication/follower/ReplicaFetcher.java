@@ -396,11 +396,13 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
         return false;
     }
 
+    /** A partition whose log is not open has asked for nothing, so the response is for one that it has replaced. */
     private synchronized @Nullable FollowerPartition receive(ReplicaId id) {
         FollowerPartition partition = partitions.get(id);
-        if (partition != null) {
-            received.add(partition);
+        if (partition == null || partition.partition().logIfOpen() == null) {
+            return null;
         }
+        received.add(partition);
         return partition;
     }
 

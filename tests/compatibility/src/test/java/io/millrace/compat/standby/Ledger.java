@@ -74,7 +74,7 @@ final class Ledger implements AutoCloseable {
         return new NewTopic(name, Optional.of(partitions), Optional.empty());
     }
 
-    /** Writes until {@link #close}, with new producers after each failure. */
+    /** Writes until {@link #stop}, with new producers after each failure. */
     void start(Region region) {
         stops = false;
         running = CompletableFuture.runAsync(
@@ -200,9 +200,13 @@ final class Ledger implements AutoCloseable {
                 .toList();
     }
 
-    @Override
-    public void close() {
+    void stop() {
         stops = true;
         running.join();
+    }
+
+    @Override
+    public void close() {
+        stop();
     }
 }

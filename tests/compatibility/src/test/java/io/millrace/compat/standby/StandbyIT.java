@@ -58,7 +58,7 @@ class StandbyIT {
             west.awaitCut();
 
             west.millrace("standby", "promote").assertSucceeded();
-            ledger.close();
+            ledger.stop();
             ledger.check(west, Long.MAX_VALUE);
             assertRefusesRecords(east);
 
@@ -93,7 +93,7 @@ class StandbyIT {
         }
         lost.kill();
         standby.cluster().brokers().forEach(StartedBroker::resume);
-        ledger.close();
+        ledger.stop();
 
         standby.millrace("standby", "promote", "--force").assertSucceeded();
 
@@ -110,7 +110,7 @@ class StandbyIT {
 
         assertThat(returned.follow(primary, "--rewind").err()).contains("Records that only this cluster has in ledger");
         ledger.await(10);
-        ledger.close();
+        ledger.stop();
         returned.awaitCut();
 
         assertThat(Ledger.records(returned)).isEqualTo(Ledger.records(primary));

@@ -93,7 +93,16 @@ class MainTest {
 
     @ParameterizedTest
     @MethodSource("commands")
-    @ValueSource(strings = {"export", "apply", "connect plugin list", "connect plugin remove"})
+    @ValueSource(
+            strings = {
+                "export",
+                "apply",
+                "connect plugin list",
+                "connect plugin remove",
+                "standby create",
+                "standby status",
+                "standby promote"
+            })
     void helpOfEveryCommandHasUsageAndExamplesAndFitsTheTerminal(String command) {
         assertThat(run(command + " --help")).isEqualTo(ExitCode.DONE);
 
@@ -154,7 +163,7 @@ class MainTest {
 
         assertThat(err.toString())
                 .contains(
-                        "start, produce, consume, replay, sql, topic, group, queue, schema, config, transaction, cluster, user, acl, quota, export, apply, migrate, backup, restore, log, bench")
+                        "start, produce, consume, replay, sql, topic, group, queue, schema, config, transaction, cluster, user, acl, quota, export, apply, migrate, standby, backup, restore, log, bench")
                 .contains("millrace --help");
     }
 

@@ -15,6 +15,8 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Field;
@@ -23,16 +25,45 @@ import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Decodes JSON as values of a schema of Connect. An absent property gets the default, and null stays null. */
-record JsonPayloadReader(Schema schema) implements PayloadReader {
+record JsonPayloadReader(Schema schema, AtomicBoolean hasWarned) implements PayloadReader {
+    private static final Logger LOG = LoggerFactory.getLogger(JsonPayloadReader.class);
+
     static final ObjectReader EXACT = SchemaJson.reader(4 * SchemaLimits.DEPTH_MAX)
             .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
+    JsonPayloadReader(Schema schema) {
+        this(schema, new AtomicBoolean());
+    }
+
     @Override
     public SchemaAndValue read(FramedBytes.Payload payload) throws IOException {
-        return new SchemaAndValue(schema, value(schema, EXACT.readTree(Utils.toArray(payload.bytes()))));
+        JsonNode json = EXACT.readTree(Utils.toArray(payload.bytes()));
+        Object value = value(schema, json);
+        if (!hasWarned.get()) {
+            undeclared(schema, json).findFirst().ifPresent(name -> {
+                hasWarned.set(true);
+                LOG.warn(
+                        "Leaving out the property {}, and any other that the JSON Schema does not declare. Add them to it",
+                        SchemaJson.excerpt(new TextNode(name)));
+            });
+        }
+        return new SchemaAndValue(schema, value);
+    }
+
+    private static Stream<String> undeclared(Schema schema, JsonNode json) {
+        if (schema.type() == Schema.Type.STRUCT) {
+            return json.propertyStream().flatMap(each -> {
+                Field field = schema.field(each.getKey());
+                return field == null ? Stream.of(each.getKey()) : undeclared(field.schema(), each.getValue());
+            });
+        }
+        boolean hasValues = schema.type() == Schema.Type.ARRAY || (schema.type() == Schema.Type.MAP && json.isObject());
+        return hasValues ? json.valueStream().flatMap(each -> undeclared(schema.valueSchema(), each)) : Stream.empty();
     }
 
     static @Nullable Object value(Schema schema, JsonNode json) {

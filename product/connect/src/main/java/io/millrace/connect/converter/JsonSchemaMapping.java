@@ -26,6 +26,10 @@ final class JsonSchemaMapping {
     private static final Logger LOG = LoggerFactory.getLogger(JsonSchemaMapping.class);
     private static final Schema JSON_TEXT = Schema.OPTIONAL_STRING_SCHEMA;
 
+    /** These describe properties without naming them. True says no more than their absence, and most sinks need a struct. */
+    private static final List<String> OPENING =
+            List.of("additionalProperties", "unevaluatedProperties", "patternProperties", "discriminator");
+
     /** References can multiply the size of a schema. */
     private static final int PARTS_MAX = 100_000;
 
@@ -44,14 +48,15 @@ final class JsonSchemaMapping {
         return mapping.map(document, document, false);
     }
 
-    private Schema map(JsonNode document, JsonNode part, boolean isOptional) {
+    private Schema map(JsonNode document, JsonNode part, boolean mayBeAbsent) {
         if (++parts > PARTS_MAX) {
             throw new DataException(
                     "its schema has over " + PARTS_MAX + " parts with its references. Use ByteArrayConverter");
         }
-        if (!part.isObject() || declaresPropertiesTwice(part) || !open.add(part)) {
+        if (!part.isObject() || describesMore(part) || !open.add(part)) {
             return JSON_TEXT;
         }
+        boolean isOptional = mayBeAbsent || part.path("nullable").asBoolean(); // a keyword of OpenAPI
         Schema schema;
         if (part.has("$ref")) {
             schema = referenced(document, part.path("$ref").asText(), isOptional);
@@ -70,34 +75,45 @@ final class JsonSchemaMapping {
         return withDefault(schema, part.path("default"));
     }
 
-    /** Whether a struct would lack properties that another part of the schema adds. */
-    private static boolean declaresPropertiesTwice(JsonNode part) {
+    /** Whether the Connect schema of the part's own properties, items or reference would lack something that its other keywords allow. */
+    private static boolean describesMore(JsonNode part) {
         if (part.has("allOf")) {
             return true;
         }
-        boolean hasAdditions = additions(part).anyMatch(JsonSchemaMapping::declaresProperties);
         if (part.has("$ref")) {
-            return hasAdditions || part.has("properties");
+            return !addsNothing(((ObjectNode) part.deepCopy()).without("$ref"), MissingNode.getInstance());
         }
-        return part.has("properties")
-                && (hasAdditions
-                        || part.has("patternProperties")
-                        || (!part.path("properties").isEmpty()
-                                && (!part.path("additionalProperties").isEmpty()
-                                        || !part.path("unevaluatedProperties").isEmpty())));
+        JsonNode declared = part.path("properties");
+        return (part.has("items") || !declared.isEmpty())
+                && (describesOthers(part) || !conditions(part).allMatch(each -> addsNothing(each, declared)));
     }
 
-    private static Stream<JsonNode> additions(JsonNode part) {
+    private static boolean describesOthers(JsonNode part) {
+        return OPENING.stream().anyMatch(keyword -> !part.path(keyword).isEmpty());
+    }
+
+    /** The further schemas for the same value. An array among them has the names of required properties. */
+    private static Stream<JsonNode> conditions(JsonNode part) {
         return Stream.concat(
-                        Stream.of(part.path("then"), part.path("else")),
-                        Stream.of("allOf", "oneOf", "anyOf", "dependentSchemas", "dependencies")
-                                .flatMap(keyword -> part.path(keyword).valueStream()))
-                .filter(JsonNode::isObject);
+                Stream.of("if", "then", "else").filter(part::has).map(part::path),
+                Stream.of("allOf", "oneOf", "anyOf", "dependentSchemas", "dependentRequired", "dependencies")
+                        .flatMap(keyword -> part.path(keyword).valueStream()));
     }
 
-    private static boolean declaresProperties(JsonNode part) {
-        return Stream.of("properties", "patternProperties", "$ref").anyMatch(part::has)
-                || additions(part).anyMatch(JsonSchemaMapping::declaresProperties);
+    /** Whether a schema at most restricts the values of the declared properties. */
+    private static boolean addsNothing(JsonNode part, JsonNode declared) {
+        return !part.has("$ref")
+                && !part.has("items")
+                && !part.has("prefixItems")
+                && !describesOthers(part)
+                && (part.isArray() ? part : part.path("required"))
+                        .valueStream()
+                        .allMatch(name -> declared.has(name.asText()))
+                && part.path("properties")
+                        .propertyStream()
+                        .allMatch(each ->
+                                declared.has(each.getKey()) && addsNothing(each.getValue(), MissingNode.getInstance()))
+                && conditions(part).allMatch(each -> addsNothing(each, declared));
     }
 
     /** An object without named properties is a map, unless it allows no others, or a converter has declared it. */
@@ -107,9 +123,11 @@ final class JsonSchemaMapping {
             return false;
         }
         return !part.path("properties").isEmpty()
-                || (others.isMissingNode()
-                        ? part.has(JsonPayloadWriter.INDEX)
-                        : others.isBoolean() && !others.asBoolean());
+                || (!part.has("patternProperties")
+                        && conditions(part).findAny().isEmpty()
+                        && (others.isMissingNode()
+                                ? part.has(JsonPayloadWriter.INDEX)
+                                : others.isBoolean() && !others.asBoolean()));
     }
 
     private Schema referenced(JsonNode document, String reference, boolean isOptional) {
@@ -154,6 +172,7 @@ final class JsonSchemaMapping {
                         : SchemaBuilder.map(
                                 Schema.STRING_SCHEMA,
                                 part.has("patternProperties")
+                                                || conditions(part).findAny().isPresent()
                                         ? JSON_TEXT
                                         : map(document, part.path("additionalProperties"), false));
             default -> null;

@@ -40,7 +40,7 @@ final class RestartGuard {
         if (position.equals(last.position())) {
             return failed(failure, "again at the same position");
         }
-        boolean isSameError = failure.hasErrorOf(last.failure()) && !failure.isOutage();
+        boolean isSameError = failure.hasErrorOf(last.failure()) && !failure.isInterruption();
         return isSameError && nowMs - last.timeMs() < SAME_ERROR_MS ? failed(failure, "again with the same error") : "";
     }
 

@@ -28,6 +28,9 @@ record TaskFailure(int task, TaskRun run, String error, boolean isOutage) {
             EXCEPTION
                     + "[\\w.]*(?:BatchUpdate|SQLData|SQLIntegrityConstraintViolation|\\bConstraintViolation|\\.Data|NumberFormat)Exception");
 
+    private static final Pattern BROKEN_CONNECTION = Pattern.compile(
+            "(?i)connection (has been |is )?(closed|reset)|terminating connection|broken pipe|communications link failure");
+
     /** The first line of an exception. A cause follows a stack frame, which further lines of a message do not. */
     private static final Pattern HEADING = Pattern.compile("(?:\\A|\\n\\t[^\\n]*+\\n(?=Caused by: ))([^\\n]*+)");
 
@@ -45,6 +48,11 @@ record TaskFailure(int task, TaskRun run, String error, boolean isOutage) {
     /** Whether the run may have written records that the next one writes again. */
     boolean mayRepeat() {
         return run.storedRecords() || (run.hadRecords() && !isOutage);
+    }
+
+    /** Whether an open connection has ended, as at each restart of a database. The same error then says nothing about the records. */
+    boolean isInterruption() {
+        return isOutage || BROKEN_CONNECTION.matcher(error).find();
     }
 
     /** Ignores numbers, because messages name sizes, times and connections. */

@@ -13,6 +13,7 @@ import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -77,6 +78,12 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'type': 'object', 'properties': {'x': {}}, 'additionalProperties': {'type': 'integer'}",
                 "'type': 'object', 'properties': {'x': {}}, 'required': ['y']",
                 "'type': 'object', 'properties': {}",
+                "'type': 'object', 'properties': {'x': {}}, 'discriminator': {'propertyName': 'x'}",
+                "'type': 'object', 'properties': {'x': {}}, 'anyOf': [{'additionalProperties': {'type': 'integer'}}]",
+                "'type': 'object', 'properties': {'x': {}}, 'if': {'properties': {'y': {'const': 2}}}, 'then': {}",
+                "'type': 'object', 'properties': {'x': {}}, 'if': {}, 'then': {'required': ['y']}",
+                "'type': 'object', 'properties': {'x': {}}, 'dependencies': {'x': ['y']}",
+                "'$ref': '#/$defs/a', '$defs': {'a': {'type': 'object', 'properties': {'x': {}}}}, 'required': ['y']",
                 "'type': 'object', 'properties': {}, 'additionalProperties': true"
             })
     void keepsPropertiesThatAnotherPartOfTheSchemaDeclares(String keywords) throws IOException {
@@ -85,6 +92,31 @@ class JsonSchemaConverterTest extends ConverterContract {
         assertThat(String.valueOf(
                         plain(read(framed(schema, "{\"x\":1,\"y\":2}")).value())))
                 .contains("x", "1", "y", "2");
+    }
+
+    @Test
+    void keepsAStructWhoseConditionsOnlyRestrictItsPropertiesAndKeepsNullThatOpenApiAllows() throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, """
+                {"type": "object", "required": ["unit"], "if": {"properties": {"size": {"const": 1}}}, "then": {"required": ["size"]},
+                 "properties": {"size": {"type": "integer"}, "unit": {"type": "string", "nullable": true, "default": "EUR"}}}""");
+
+        var row = (Struct) read(framed(schema, "{\"size\": 1, \"unit\": null}")).value();
+
+        assertThat(row.get("size")).isEqualTo(1L);
+        assertThat(row.getWithoutDefault("unit")).isNull();
+    }
+
+    @Test
+    void noticesTheFirstPropertyThatItLeavesOut() throws IOException {
+        var reader = new JsonPayloadReader(SchemaBuilder.array(
+                        SchemaBuilder.struct().field("a", Schema.INT64_SCHEMA).build())
+                .build());
+
+        reader.read(new FramedBytes.Payload(List.of(), ByteBuffer.wrap(Utils.utf8("[{\"a\": 1}]"))));
+        assertThat(reader.hasWarned()).isFalse();
+        reader.read(
+                new FramedBytes.Payload(List.of(), ByteBuffer.wrap(Utils.utf8("[{\"a\": 1}, {\"a\": 1, \"b\": 2}]"))));
+        assertThat(reader.hasWarned()).isTrue();
     }
 
     @Test

@@ -75,6 +75,15 @@ class RestartGuardTest {
     }
 
     @Test
+    void restartsASinkThatAdvancesBetweenTwoRestartsOfItsDatabase() {
+        for (int run = 0; run < 2; run++) {
+            assertThat(guard.refusal(
+                            run * 60_000L, failure(0, run, "This connection has been closed."), at(Map.of("lsn", run))))
+                    .isEmpty();
+        }
+    }
+
+    @Test
     void endsTheRestartsAlsoIfOffsetsAndErrorsDifferInEachRun() {
         for (int run = 0; run < 4; run++) {
             assertThat(guard.refusal(

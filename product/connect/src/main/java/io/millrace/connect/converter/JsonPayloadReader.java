@@ -29,15 +29,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decodes JSON as values of a schema of Connect. An absent property gets the default, and null stays null. */
-record JsonPayloadReader(Schema schema, AtomicBoolean hasWarned) implements PayloadReader {
+record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) implements PayloadReader {
     private static final Logger LOG = LoggerFactory.getLogger(JsonPayloadReader.class);
 
     static final ObjectReader EXACT = SchemaJson.reader(4 * SchemaLimits.DEPTH_MAX)
             .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
-    JsonPayloadReader(Schema schema) {
-        this(schema, new AtomicBoolean());
+    JsonPayloadReader(String id, Schema schema) {
+        this(id, schema, new AtomicBoolean());
     }
 
     @Override
@@ -48,8 +48,9 @@ record JsonPayloadReader(Schema schema, AtomicBoolean hasWarned) implements Payl
             undeclared(schema, json).findFirst().ifPresent(name -> {
                 hasWarned.set(true);
                 LOG.warn(
-                        "Leaving out the property {}, and any other that the JSON Schema does not declare. Add them to it",
-                        SchemaJson.excerpt(new TextNode(name)));
+                        "Leaving out the property {}, and any other that the JSON Schema {} does not declare. Add them to it",
+                        SchemaJson.excerpt(new TextNode(name)),
+                        id);
             });
         }
         return new SchemaAndValue(schema, value);

@@ -1,6 +1,7 @@
 package io.millrace.connect.converter;
 
 import io.millrace.formats.avro.AvroSchema;
+import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
@@ -32,7 +33,7 @@ public class MillraceAvroConverter extends RegistryConverter {
     }
 
     @Override
-    final PayloadReader reader(SchemaText text, ParsedSchema schema) {
+    final PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) {
         return new AvroPayloadReader(((AvroSchema) schema).definition());
     }
 }

@@ -1,5 +1,6 @@
 package io.millrace.connect.converter;
 
+import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
@@ -46,7 +47,7 @@ public class MillraceJsonSchemaConverter extends RegistryConverter {
     }
 
     @Override
-    final PayloadReader reader(SchemaText text, ParsedSchema schema) throws InvalidSchemaException {
-        return new JsonPayloadReader(JsonSchemaMapping.of(text));
+    final PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) throws InvalidSchemaException {
+        return new JsonPayloadReader(id.toString(), JsonSchemaMapping.of(text));
     }
 }

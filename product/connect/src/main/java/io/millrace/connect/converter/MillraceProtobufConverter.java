@@ -1,6 +1,7 @@
 package io.millrace.connect.converter;
 
 import io.millrace.formats.protobuf.ProtobufSchema;
+import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
@@ -20,7 +21,7 @@ public class MillraceProtobufConverter extends RegistryConverter {
     }
 
     @Override
-    final PayloadReader reader(SchemaText text, ParsedSchema schema) {
+    final PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) {
         return new ProtobufPayloadReader((ProtobufSchema) schema);
     }
 }

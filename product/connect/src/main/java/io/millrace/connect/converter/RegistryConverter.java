@@ -68,7 +68,7 @@ public abstract class RegistryConverter implements Converter {
 
     abstract PayloadWriter writer(Schema schema, ConverterSettings settings) throws IOException, InvalidSchemaException;
 
-    abstract PayloadReader reader(SchemaText text, ParsedSchema schema) throws InvalidSchemaException;
+    abstract PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) throws InvalidSchemaException;
 
     @Override
     public String version() {
@@ -193,7 +193,7 @@ public abstract class RegistryConverter implements Converter {
                                 + ".converter to the converter for that format");
             }
             ParsedSchema parsed = SchemaParser.parse(text);
-            reading = new Reading(parsed, reader(text, parsed));
+            reading = new Reading(parsed, reader(id, text, parsed));
             readings.put(id, reading);
         }
         return reading;

@@ -108,9 +108,12 @@ class JsonSchemaConverterTest extends ConverterContract {
 
     @Test
     void noticesTheFirstPropertyThatItLeavesOut() throws IOException {
-        var reader = new JsonPayloadReader(SchemaBuilder.array(
-                        SchemaBuilder.struct().field("a", Schema.INT64_SCHEMA).build())
-                .build());
+        var reader = new JsonPayloadReader(
+                "1",
+                SchemaBuilder.array(SchemaBuilder.struct()
+                                .field("a", Schema.INT64_SCHEMA)
+                                .build())
+                        .build());
 
         reader.read(new FramedBytes.Payload(List.of(), ByteBuffer.wrap(Utils.utf8("[{\"a\": 1}]"))));
         assertThat(reader.hasWarned()).isFalse();

@@ -1,18 +1,29 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.RecordJson;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.pcollections.PMap;
 
 /** Stores the link of a standby and the marks of its topics with the configuration, under names that clients neither see nor set. */
 public final class StandbyMarks {
-    /** The key in the configuration of a topic. */
-    public static final String MARK = "millrace.standby.copy";
+    /** Begins all keys that a standby stores with the configuration. */
+    public static final String PREFIX = "millrace.standby.";
 
-    private static final String LINK = "millrace.standby.link";
+    private static final String LINK = PREFIX + "link";
+    private static final String MARK = PREFIX + "copy";
+
+    /** The offsets for the partitions of a copy, separated by commas. */
+    private static final String CLEANUP_LIMITS = PREFIX + "cleanup.limits";
 
     private StandbyMarks() {}
 
@@ -36,6 +47,36 @@ public final class StandbyMarks {
         return hasLink(image) ? mark : mark.as(CopyMark.Role.WRITABLE);
     }
 
+    /** Returns the offset from which a copy neither deletes, compacts nor uploads records. Empty for other topics. */
+    public static OptionalLong cleanupLimit(ClusterImage image, Uuid topicId, int partition) {
+        Optional<String> copy = hasLink(image)
+                ? image.topic(topicId)
+                        .map(TopicImage::name)
+                        .filter(name -> of(image, name).isCopy())
+                : Optional.empty();
+        if (copy.isEmpty()) {
+            return OptionalLong.empty();
+        }
+        List<Long> limits = cleanupLimits(image, copy.get());
+        return OptionalLong.of(partition < limits.size() ? limits.get(partition) : 0);
+    }
+
+    /** Returns the stored limits of a copy, by partition. Those of the last partitions may be missing. */
+    public static List<Long> cleanupLimits(ClusterImage image, String topic) {
+        String stored = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                .get(CLEANUP_LIMITS);
+        return stored == null
+                ? List.of()
+                : Stream.of(stored.split(",", -1)).map(Long::valueOf).toList();
+    }
+
+    public static ConfigChange storeCleanupLimits(String topic, List<Long> limits) {
+        return new ConfigChange(
+                new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                Map.of(CLEANUP_LIMITS, limits.stream().map(String::valueOf).collect(Collectors.joining(","))),
+                List.of());
+    }
+
     /** Returns the reason why a client cannot change a topic, if it is a copy. Only the standby's own client follows the primary's changes. */
     public static Optional<String> refusalToChange(ClusterImage image, String topic, String clientId) {
         return of(image, topic).isReadOnly() && !clientId.equals(StandbyLink.CLIENT_ID)
@@ -49,8 +90,8 @@ public final class StandbyMarks {
                 .orElseGet(() -> configs.minus(LINK));
     }
 
-    /** Returns the configuration of a topic with this mark. */
+    /** Returns the configuration of a topic with this mark. Its limits for the cleanup start again, because a mark can truncate it. */
     public static PMap<String, String> with(CopyMark mark, PMap<String, String> configs) {
-        return configs.plus(MARK, RecordJson.write(mark));
+        return configs.minus(CLEANUP_LIMITS).plus(MARK, RecordJson.write(mark));
     }
 }

@@ -96,9 +96,11 @@ public final class Standby implements MetadataLog.ImageListener, AutoCloseable {
                 StandbyStatus.STARTING,
                 present.primaryId(),
                 present.primaryAddress(),
+                new StandbyStatus.Selection(present.included(), present.excluded()),
                 StandbyStatus.UNKNOWN,
                 "",
-                copies.map(LeaderCopies::stoppedTopics).orElse(List.of()));
+                copies.map(LeaderCopies::stoppedTopics).orElse(List.of()),
+                List.of());
         return DescribeStandbyOperation.merge(Stream.concat(Stream.of(stopped), director.map(Director::status).stream())
                 .toList());
     }

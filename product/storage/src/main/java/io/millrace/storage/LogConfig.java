@@ -59,6 +59,11 @@ public record LogConfig(
                 tiering);
     }
 
+    /** Returns this configuration for a log whose cleanup ends at an offset. */
+    public LogConfig cleanedBefore(long offset) {
+        return with(new Cleanup(cleanup.deletes, cleanup.compacts, cleanup.compaction, offset), tiering);
+    }
+
     /** Defines when an append is durable. */
     public enum Durability {
         /** When it is on disk. */
@@ -72,8 +77,9 @@ public record LogConfig(
      *
      * @param deletes cleanup.policy=delete: segments past retention.ms or retention.bytes are deleted
      * @param compacts cleanup.policy=compact: only the last record of each key is kept
+     * @param limitOffset retention, compaction and uploads ignore the segments with records from this offset on
      */
-    public record Cleanup(boolean deletes, boolean compacts, Compaction compaction) {
+    public record Cleanup(boolean deletes, boolean compacts, Compaction compaction, long limitOffset) {
         public static final Cleanup DELETE = new Cleanup(true, false, Compaction.DEFAULTS);
         public static final Cleanup COMPACT = new Cleanup(false, true, Compaction.DEFAULTS);
         public static final Cleanup COMPACT_AND_DELETE = new Cleanup(true, true, Compaction.DEFAULTS);
@@ -81,8 +87,12 @@ public record LogConfig(
         /** An empty cleanup.policy. */
         public static final Cleanup NONE = new Cleanup(false, false, Compaction.DEFAULTS);
 
+        public Cleanup(boolean deletes, boolean compacts, Compaction compaction) {
+            this(deletes, compacts, compaction, Long.MAX_VALUE);
+        }
+
         public Cleanup with(Compaction changed) {
-            return new Cleanup(deletes, compacts, changed);
+            return new Cleanup(deletes, compacts, changed, limitOffset);
         }
     }
 

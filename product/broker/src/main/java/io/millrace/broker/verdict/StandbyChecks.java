@@ -40,6 +40,11 @@ final class StandbyChecks {
                         .filter(topic -> topic.state().equals(StandbyStatus.DELETED))
                         .map(StandbyStatus.Topic::name),
                 "If that was a mistake, run 'millrace topic undelete' there.");
+        diagnosis.addForAny(
+                Diagnosis.Level.WARNING,
+                "Groups that do not get the primary's offsets",
+                status.groupsBehind().stream(),
+                "Stop their members in this cluster, or give those another group.");
         return standby + " is up to date.";
     }
 }

@@ -11,6 +11,8 @@ import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -49,6 +51,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             err().println(possibleLoss(status) + " Keep clients away from the old primary: it is not told.");
             status.stoppedTopics()
                     .forEach(topic -> err().println(topic.name() + " is not up to date. " + topic.problem()));
+            groupsBehind(status).ifPresent(err()::println);
             err().flush();
         } else if (!status.state().equals(StandbyStatus.PROMOTING) && hasStopped(status)) {
             throw CliException.failed(
@@ -57,6 +60,8 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             throw CliException.failed(
                     "This cluster has not caught up, and neither cluster would take records until it has. Wait until 'millrace standby status' shows less than "
                             + Amounts.duration(LAG_MS_MAX) + '.');
+        } else if (lacksOffsets(status)) {
+            throw CliException.failed(groupsBehind(status).orElseThrow() + " Then run this command again.");
         }
         showHeldBack(status);
         if (!isConfirmed(
@@ -72,18 +77,19 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         printResult(
                 "This cluster is promoted. "
                         + (isForced
-                                ? "When the old primary returns, run 'millrace standby create --from THIS-CLUSTER --rewind' there."
+                                ? "When the old primary returns, run 'millrace standby create --from THIS-CLUSTER --rewind"
+                                        + options(status.selection()) + "' there."
                                 : status.primaryAddress() + " is now its standby."),
                 "promoted",
                 true);
         return ExitCode.DONE;
     }
 
-    /** Gives a standby that has just started some seconds. */
+    /** Gives a standby that has just started some seconds, and also groups whose members have just left. */
     private StandbyStatus statusAfterCatchingUp(ClusterAdmin admin) {
         long endNanos = System.nanoTime() + CATCH_UP_NANOS;
         StandbyStatus status = status(admin);
-        while (isBehind(status) && !hasStopped(status) && System.nanoTime() - endNanos < 0) {
+        while ((isBehind(status) || lacksOffsets(status)) && !hasStopped(status) && System.nanoTime() - endNanos < 0) {
             Utils.sleep(POLL_MS);
             status = status(admin);
         }
@@ -97,6 +103,19 @@ final class StandbyPromoteCommand extends StandbySubcommand {
     private static boolean isBehind(StandbyStatus status) {
         return !List.of(StandbyStatus.NONE, StandbyStatus.PROMOTING).contains(status.state())
                 && (status.lagMs() == StandbyStatus.UNKNOWN || status.lagMs() > LAG_MS_MAX);
+    }
+
+    private static boolean lacksOffsets(StandbyStatus status) {
+        return !status.state().equals(StandbyStatus.PROMOTING)
+                && !status.groupsBehind().isEmpty();
+    }
+
+    /** Without them, the former primary would also get all other topics, users and ACLs. */
+    private static String options(StandbyStatus.Selection selection) {
+        return Stream.concat(
+                        selection.included().stream().map(pattern -> " --topic \"" + pattern + '"'),
+                        selection.excluded().stream().map(pattern -> " --exclude \"" + pattern + '"'))
+                .collect(Collectors.joining());
     }
 
     private void showHeldBack(StandbyStatus status) {

@@ -34,6 +34,7 @@ final class StandbyStatusCommand extends StandbySubcommand {
                         "lagMs", orNull(status.lagMs()),
                         "atRisk", orNull(status.atRisk()),
                         "problem", orNull(status.problem()),
+                        "groupsBehind", status.groupsBehind(),
                         "topics",
                                 status.topics().stream()
                                         .map(StandbyStatusCommand::fields)
@@ -53,6 +54,7 @@ final class StandbyStatusCommand extends StandbySubcommand {
         return "Standby of " + status.primaryAddress() + ": " + status.state() + '\n'
                 + (status.topics().isEmpty() ? "" : table.text())
                 + problems.map(problem -> Table.printable(problem) + '\n').collect(Collectors.joining())
+                + groupsBehind(status).map(text -> text + '\n').orElse("")
                 + possibleLoss(status) + '\n';
     }
 

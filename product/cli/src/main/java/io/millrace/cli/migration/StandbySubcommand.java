@@ -2,12 +2,14 @@ package io.millrace.cli.migration;
 
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ResultCommand;
+import io.millrace.cli.output.Table;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.system.Amounts;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import picocli.CommandLine.Mixin;
 
 /** Base of the commands for a standby. */
@@ -28,6 +30,16 @@ abstract class StandbySubcommand extends ResultCommand {
 
     static StandbyStatus status(ClusterAdmin admin) {
         return admin.call(StandbyStatus.TYPE, new OperationType.Empty());
+    }
+
+    /** Returns sentences, or empty if all groups have their offsets. */
+    static Optional<String> groupsBehind(StandbyStatus status) {
+        return status.groupsBehind().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                        "These groups do not get the primary's offsets, and would repeat or skip records after a promotion: "
+                                + Table.printable(String.join(", ", status.groupsBehind()))
+                                + ". Stop their members in this cluster, or give those another group.");
     }
 
     /** Returns a sentence. */

@@ -179,9 +179,10 @@ public final class ClusterCopy {
                                 }))));
     }
 
-    /** Sets the offsets of groups, also where the target has later ones. A group with members in the target keeps its own. */
-    public void overwriteGroups(List<GroupPositions> positions) {
+    /** Sets the offsets of groups, also where the target has later ones. A group with members in the target keeps its own. Returns the groups that have not got them. */
+    public List<String> overwriteGroups(List<GroupPositions> positions) {
         groups.copy(positions, false);
+        return groups.behind(positions);
     }
 
     /** Takes these policies of the target for those of an earlier copy, so that they are removed if the source lacks them. */

@@ -51,7 +51,15 @@ final class GroupCopy {
 
     /** Whether the target has these offsets, or later ones. */
     boolean hasCopied(List<GroupPositions> groups) {
-        return groups.stream().allMatch(group -> group.equals(copied.get(group.group())));
+        return behind(groups).isEmpty();
+    }
+
+    /** Returns the names of the groups for which the target has refused these offsets. */
+    List<String> behind(List<GroupPositions> groups) {
+        return groups.stream()
+                .filter(group -> !group.equals(copied.get(group.group())))
+                .map(GroupPositions::group)
+                .toList();
     }
 
     private boolean copyGroup(GroupPositions group, boolean keepsLater) {

@@ -109,10 +109,11 @@ final class PointSource implements BatchSource {
     }
 
     private Map<String, String> ownConfig(String topic) {
-        return point.metadata()
+        Map<String, String> own = new HashMap<>(point.metadata()
                 .configs()
-                .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, topic), HashTreePMap.empty())
-                .minus(StandbyMarks.MARK);
+                .getOrDefault(new ConfigResource(ConfigResource.Type.TOPIC, topic), HashTreePMap.empty()));
+        own.keySet().removeIf(key -> key.startsWith(StandbyMarks.PREFIX));
+        return own;
     }
 
     private boolean isCompacted(String topic) {

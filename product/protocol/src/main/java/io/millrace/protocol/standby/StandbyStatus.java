@@ -10,9 +10,17 @@ import java.util.function.ToLongFunction;
  * @param state one of the constants
  * @param lagMs the age of the primary's state that a forced promotion keeps for certain; {@link #UNKNOWN} before the first
  * @param problem a sentence about the whole link, or empty
+ * @param groupsBehind the groups that do not get the primary's offsets, usually because they have members in this cluster
  */
 public record StandbyStatus(
-        String state, String primaryId, String primaryAddress, long lagMs, String problem, List<Topic> topics) {
+        String state,
+        String primaryId,
+        String primaryAddress,
+        Selection selection,
+        long lagMs,
+        String problem,
+        List<Topic> topics,
+        List<String> groupsBehind) {
     public static final OperationType<OperationType.Empty, StandbyStatus> TYPE =
             OperationType.json("DescribeStandby", OperationType.Empty.class, StandbyStatus.class);
 
@@ -31,7 +39,11 @@ public record StandbyStatus(
     /** The primary has deleted the topic, and this cluster still keeps it. */
     public static final String DELETED = "deleted";
 
-    public static final StandbyStatus NO_STANDBY = new StandbyStatus(NONE, "", "", UNKNOWN, "", List.of());
+    public static final StandbyStatus NO_STANDBY =
+            new StandbyStatus(NONE, "", "", new Selection(List.of(), List.of()), UNKNOWN, "", List.of(), List.of());
+
+    /** The patterns of {@code --topic} and {@code --exclude}. */
+    public record Selection(List<String> included, List<String> excluded) {}
 
     /**
      * @param lag the records that the primary had at the last contact, and this cluster lacks
@@ -44,8 +56,8 @@ public record StandbyStatus(
         }
     }
 
-    public StandbyStatus with(List<Topic> others) {
-        return new StandbyStatus(state, primaryId, primaryAddress, lagMs, problem, others);
+    public StandbyStatus with(List<Topic> otherTopics, List<String> otherGroups) {
+        return new StandbyStatus(state, primaryId, primaryAddress, selection, lagMs, problem, otherTopics, otherGroups);
     }
 
     public List<Topic> stoppedTopics() {

@@ -142,7 +142,10 @@ final class PartitionUploads {
                 remote,
                 log.deletedOffset(),
                 logStartOffset,
-                log.segmentsFrom(Math.max(remote.endOffset(), logStartOffset)),
+                log.segmentsFrom(Math.max(remote.endOffset(), logStartOffset)).stream()
+                        .filter(segment ->
+                                segment.endOffset() <= log.config().cleanup().limitOffset())
+                        .toList(),
                 committed,
                 settings,
                 RetentionCheck.Limits.of(

@@ -38,6 +38,7 @@ import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -175,12 +176,17 @@ final class Clusters implements AutoCloseable {
 
     /** Returns the high watermarks of the partitions that are available. */
     static Map<TopicPartition, Long> ends(ClusterLogs cluster, Collection<TopicPartition> partitions) {
+        return ends(cluster, partitions, IsolationLevel.READ_UNCOMMITTED);
+    }
+
+    static Map<TopicPartition, Long> ends(
+            ClusterLogs cluster, Collection<TopicPartition> partitions, IsolationLevel isolation) {
         Map<TopicPartition, Long> ends = new HashMap<>();
         for (List<TopicPartition> piece : Pieces.of(partitions)) {
             ListOffsetsResult result = cluster.admin()
                     .listOffsets(
                             piece.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())),
-                            new ListOffsetsOptions().timeoutMs(OFFSETS_TIMEOUT_MS));
+                            new ListOffsetsOptions(isolation).timeoutMs(OFFSETS_TIMEOUT_MS));
             for (TopicPartition partition : piece) {
                 try {
                     ends.put(

@@ -36,7 +36,8 @@ public final class Director implements AutoCloseable {
     private final EffectiveConfig config;
     private final ShareStateStore queues;
     private final Thread thread;
-    private volatile Result result = new Result(false, StandbyStatus.UNKNOWN, List.of(), "", System.nanoTime());
+    private volatile Result result =
+            new Result(false, StandbyStatus.UNKNOWN, List.of(), List.of(), "", System.nanoTime());
     private volatile boolean isClosed;
 
     // used by the thread
@@ -49,6 +50,7 @@ public final class Director implements AutoCloseable {
             boolean hasSucceeded,
             long cutTimeMs,
             List<StandbyStatus.Topic> topics,
+            List<String> groupsBehind,
             String failure,
             long succeededNanos) {}
 
@@ -78,11 +80,13 @@ public final class Director implements AutoCloseable {
                 follows ? state : StandbyStatus.PROMOTING,
                 first.primaryId(),
                 first.primaryAddress(),
+                new StandbyStatus.Selection(first.included(), first.excluded()),
                 last.cutTimeMs() == StandbyStatus.UNKNOWN
                         ? StandbyStatus.UNKNOWN
                         : Math.max(0, metadata.clock().millis() - last.cutTimeMs()),
                 problem,
-                last.topics());
+                last.topics(),
+                last.groupsBehind());
     }
 
     private void run() {
@@ -133,7 +137,8 @@ public final class Director implements AutoCloseable {
             following = new Following(clusters, config, first);
             // The stored cut is known now, and the first round may wait for a lost primary.
             Result last = result;
-            result = new Result(false, following.cutTimeMs(), following.rows(), last.failure(), last.succeededNanos());
+            result = new Result(
+                    false, following.cutTimeMs(), following.rows(), List.of(), last.failure(), last.succeededNanos());
         }
         return following;
     }
@@ -150,6 +155,7 @@ public final class Director implements AutoCloseable {
                 last.hasSucceeded() || failure.isEmpty(),
                 following == null ? StandbyStatus.UNKNOWN : following.cutTimeMs(),
                 following == null ? List.of() : following.rows(),
+                following == null ? List.of() : following.groupsBehind(),
                 failure,
                 failure.isEmpty() ? System.nanoTime() : last.succeededNanos());
     }

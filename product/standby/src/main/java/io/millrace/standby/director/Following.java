@@ -15,13 +15,13 @@ import io.millrace.migration.schemas.ClusterSchemas;
 import io.millrace.migration.schemas.SchemaImport;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.standby.director.CutRequest.Taken;
 import io.millrace.standby.operation.CopyProgress;
 import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -30,8 +30,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.errors.OperationNotAttemptedException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,6 +43,8 @@ final class Following {
     private final Clusters clusters;
     private final CopiedTopics topics;
     private final SavedCut saved;
+    private final CutRequest cuts;
+    private final CleanupLimits cleanupLimits;
     private final FinishedJobs jobs;
     private final boolean rewinds;
 
@@ -54,8 +54,9 @@ final class Following {
     private final Map<String, Set<TopicPartition>> copiedOffsets = new HashMap<>();
 
     private List<GroupPositions> groups = List.of();
+    private List<String> groupsBehind = List.of();
     private @Nullable Copiers copiers;
-    private Optional<Pending> pending = Optional.empty();
+    private Optional<Taken> pending = Optional.empty();
     private long metadataDueMs = steadyMs();
     private final Map<TopicPartition, Long> primaryEnds = new HashMap<>();
     private Map<TopicPartition, Long> ownEnds = Map.of();
@@ -64,13 +65,12 @@ final class Following {
     /** They need the primary to be constructed. */
     private record Copiers(ClusterCopy cluster, ClusterSchemas schemas, SchemaImport registry) {}
 
-    /** @param topicIds those of this cluster's topics at the time, by name */
-    private record Pending(TakeCutOperation.Cut cut, Map<String, Uuid> topicIds, long timeMs) {}
-
     Following(Clusters clusters, EffectiveConfig config, StandbyLink link) {
         this.clusters = clusters;
         this.topics = new CopiedTopics(clusters, config, link);
         this.saved = new SavedCut(clusters);
+        this.cuts = new CutRequest(clusters);
+        this.cleanupLimits = new CleanupLimits(clusters, config, saved);
         this.rewinds = link.rewinds();
         this.jobs = new FinishedJobs(clusters);
         this.metadata = new MetadataFollowing(clusters, topics, link);
@@ -84,6 +84,7 @@ final class Following {
     void refresh() {
         metadataDueMs = steadyMs();
         pending = Optional.empty();
+        cuts.discard();
     }
 
     /** Returns the ends of the cut that this round has saved, if any. */
@@ -106,6 +107,13 @@ final class Following {
             metadataDueMs = steadyMs() + METADATA_INTERVAL_MS;
         }
         List<TopicImage> copies = CopiedTopics.following(clusters.latest(), primary);
+        if (withMetadata && link.phase() == StandbyLink.Phase.FOLLOWING) {
+            cleanupLimits.raise(
+                    copies.stream()
+                            .filter(topic -> !topics.exceptions().containsKey(topic.name()))
+                            .toList(),
+                    steadyMs());
+        }
         measure(copies);
         if (pending.isEmpty()) {
             pending = takeCut(
@@ -148,32 +156,21 @@ final class Following {
                 .collect(Collectors.toSet());
     }
 
-    /** Returns empty if the primary has partitions that the cut lacks, because its transactions may have records there. */
-    private Optional<Pending> takeCut(List<TopicImage> copies, Primary primary) {
-        long timeMs = clusters.metadata.clock().millis();
-        List<String> ids = copies.stream()
-                .map(topic -> Objects.requireNonNull(primary.topics().get(topic.name()))
-                        .id())
-                .toList();
-        TakeCutOperation.Cut cut;
-        try {
-            cut = clusters.primary().admin().call(TakeCutOperation.TYPE, new TakeCutOperation.Request(ids));
-        } catch (OperationNotAttemptedException e) {
-            throw new MigrationException(
-                    "Records are copied, but the offsets of groups wait for a partition of the primary. "
-                            + e.getMessage(),
-                    e);
+    /** Returns empty while the cut is on its way, and if the primary has partitions that the cut lacks, because its transactions may have records there. */
+    private Optional<Taken> takeCut(List<TopicImage> copies, Primary primary) {
+        Optional<Taken> taken = cuts.poll(copies, primary);
+        if (taken.isEmpty()) {
+            return taken;
         }
         if (topics.lacksPartitions(clusters.metadata.image(), clusters.describePrimary(false))) {
             metadataDueMs = steadyMs();
             return Optional.empty();
         }
         copiers().schemas().copyChanges(copiers().registry(), clusters.warnings);
-        return Optional.of(
-                new Pending(cut, copies.stream().collect(Collectors.toMap(TopicImage::name, TopicImage::id)), timeMs));
+        return taken;
     }
 
-    private Optional<Map<TopicPartition, Long>> saveIfReached(Pending awaited) {
+    private Optional<Map<TopicPartition, Long>> saveIfReached(Taken awaited) {
         ClusterImage image = clusters.metadata.image();
         Map<TopicPartition, Long> ends = new HashMap<>();
         awaited.cut().ends().forEach((name, offsets) -> {
@@ -203,7 +200,7 @@ final class Following {
                                         position -> new OffsetAndMetadata(position.offset(), position.metadata())))))
                 .filter(group -> !group.offsets().isEmpty())
                 .toList();
-        copiers().cluster().overwriteGroups(groups);
+        groupsBehind = copiers().cluster().overwriteGroups(groups);
         groups.stream()
                 .filter(group -> !group.share())
                 .forEach(group -> copiedOffsets
@@ -237,6 +234,11 @@ final class Following {
             }
         });
         copiedOffsets.clear();
+    }
+
+    /** Returns the groups that lack the offsets of the last cut. */
+    List<String> groupsBehind() {
+        return groupsBehind;
     }
 
     long cutTimeMs() {

@@ -3,6 +3,7 @@ package io.millrace.standby.director;
 import com.google.common.collect.Maps;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.migration.cluster.TopicDefinition;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.config.TopicConfig;
  */
 final class PinnedDefaults {
     /** Lists the keys that the primary's topic inherits. Clients neither see nor set it. */
-    private static final String MARK = "millrace.standby.inherited";
+    private static final String MARK = StandbyMarks.PREFIX + "inherited";
 
     static final List<String> KEYS = List.of(
             TopicConfig.RETENTION_MS_CONFIG,

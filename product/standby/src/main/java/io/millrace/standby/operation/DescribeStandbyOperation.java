@@ -50,9 +50,14 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
     }
 
     private static StandbyStatus visible(OperationContext context, StandbyStatus status) {
-        return status.with(status.topics().stream()
-                .filter(topic -> context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
-                .toList());
+        return status.with(
+                status.topics().stream()
+                        .filter(topic ->
+                                context.access().allows(AclOperation.DESCRIBE, ResourceType.TOPIC, topic.name()))
+                        .toList(),
+                status.groupsBehind().stream()
+                        .filter(group -> context.access().allows(AclOperation.DESCRIBE, ResourceType.GROUP, group))
+                        .toList());
     }
 
     /** Takes the director's part, and adds the topics that a leader has stopped. */
@@ -67,6 +72,6 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
                 .flatMap(part -> part.stoppedTopics().stream())
                 .forEach(stopped -> topics.merge(
                         stopped.name(), stopped, (known, _) -> known.problem().isEmpty() ? stopped : known));
-        return directed.with(List.copyOf(topics.values()));
+        return directed.with(List.copyOf(topics.values()), directed.groupsBehind());
     }
 }

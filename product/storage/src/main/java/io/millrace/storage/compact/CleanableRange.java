@@ -34,7 +34,8 @@ final class CleanableRange {
         LogPosition checkpointed = state.recoveryPoint();
         this.recoveryPoint = checkpointed.offset();
         this.committed = Math.min(state.committed(), state.durable().offset());
-        this.limit = limit(state, checkpointed, committed);
+        this.limit = Math.min(
+                limit(state, checkpointed, committed), state.config().cleanup().limitOffset());
         this.committedEnd = Math.min(state.flushed().offset(), state.durable().offset());
         this.segments = state.segments();
     }

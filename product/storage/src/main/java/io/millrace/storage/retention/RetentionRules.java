@@ -38,7 +38,14 @@ final class RetentionRules {
      */
     static long newStart(List<SegmentAge> segments, LogConfig config, long start, long limit, long nowMs) {
         Limits limits = Limits.of(config);
-        long excess = segments.stream().mapToLong(SegmentAge::sizeInBytes).sum() - limits.bytes();
+        // Eviction loses no record.
+        long cleanupLimit =
+                config.tiering().enabled() ? Long.MAX_VALUE : config.cleanup().limitOffset();
+        long excess = segments.stream()
+                        .filter(segment -> segment.endOffset() <= cleanupLimit)
+                        .mapToLong(SegmentAge::sizeInBytes)
+                        .sum()
+                - limits.bytes();
         boolean bySize = limits.bytes() >= 0;
         long newStart = start;
         int seen = 0;
@@ -47,7 +54,7 @@ final class RetentionRules {
             boolean tooOld = isTooOld(segment.latestMs(), config, nowMs);
             seen++;
             boolean emptyActive = segment.sizeInBytes() == 0 && seen == segments.size();
-            if (emptyActive || segment.endOffset() > limit || !(tooLarge || tooOld)) {
+            if (emptyActive || segment.endOffset() > Math.min(limit, cleanupLimit) || !(tooLarge || tooOld)) {
                 break;
             }
             newStart = Math.max(newStart, segment.endOffset());

@@ -1,0 +1,162 @@
+package io.millrace.compat.standby;
+
+import static io.millrace.compat.JavaClients.done;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.millrace.compat.ClusterMetadata;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledIf;
+
+/** Records reach a standby before the settings and the cuts that belong to them. */
+@DisabledIf("io.millrace.compat.BrokerUnderTest#isApacheKafka")
+class StandbyCleanupIT {
+    private static final Map<String, String> EAGER =
+            Map.of("log.cleaner.backoff.ms", "100", "log.retention.check.interval.ms", "100");
+    private static final Map<String, String> TABLE =
+            Map.of("cleanup.policy", "compact", "segment.ms", "1", "min.cleanable.dirty.ratio", "0");
+
+    @Test
+    void forcedPromotionKeepsTheValueOfTheCutWhileLaterOnesWereCopied() {
+        try (var primary = Region.single("cleanup-primary", Map.of("log.cleaner.backoff.ms", "3600000"));
+                var standby = Region.single("cleanup-standby", EAGER);
+                Admin admin = primary.clients().admin();
+                Admin own = standby.clients().admin();
+                var producer = primary.clients().producer(Map.of("transactional.id", "writer"))) {
+            producer.initTransactions();
+            done(admin.createTopics(List.of(new NewTopic("table", Map.of(0, List.of(0))).configs(TABLE)))
+                    .all());
+            commit(producer, "key", "kept");
+            standby.follow(primary);
+            done(own.createTopics(List.of(new NewTopic("own", Map.of(0, List.of(0))).configs(TABLE)))
+                    .all());
+            // A partition that is offline in the primary holds up all cuts.
+            primary.cluster().addBroker("cleanup-primary", Map.of());
+            primary.cluster().addBroker("cleanup-primary", Map.of());
+            ClusterMetadata.awaitThreeVoters(primary.clients());
+            done(admin.createTopics(List.of(new NewTopic("offline", Map.of(0, List.of(2)))))
+                    .all());
+            primary.write("offline", List.of("a"));
+            standby.awaitCut();
+            primary.cluster().broker(2).kill();
+            standby.awaitStatus("the offsets of groups wait for a partition");
+
+            for (int i = 0; i < 20; i++) {
+                commit(producer, "key", "later");
+            }
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() ->
+                            assertThat(standby.status().path("atRisk").asLong()).isGreaterThanOrEqualTo(39));
+            awaitCompaction(standby, "own");
+            primary.kill();
+            standby.millrace("standby", "promote", "--force").assertSucceeded();
+
+            assertThat(standby.read("table")).startsWith("kept");
+        }
+    }
+
+    private static void commit(Producer<String, String> producer, String key, String value) {
+        producer.beginTransaction();
+        var _ = producer.send(new ProducerRecord<>("table", key, value));
+        producer.commitTransaction();
+    }
+
+    private static void awaitCompaction(Region region, String topic) {
+        awaitCompaction(region, region, topic);
+    }
+
+    private static void awaitCompaction(Region written, Region read, String topic) {
+        try (var producer = written.clients().producer()) {
+            Awaitility.await("a gap").atMost(Region.LIMIT).untilAsserted(() -> {
+                assertThat(producer.send(new ProducerRecord<>(topic, "key", "value")))
+                        .succeedsWithin(Region.LIMIT);
+                assertThat(read.clients().readAll(topic, 1))
+                        .extracting(ConsumerRecord::offset)
+                        .isNotEmpty()
+                        .doesNotContain(0L);
+            });
+        }
+    }
+
+    @Test
+    void cleansCopiesOnlyUnderTheSettingsOfTheirRecords() {
+        try (var primary = Region.single("cleanup-primary", Map.of("log.cleaner.backoff.ms", "3600000"));
+                var standby = Region.single("cleanup-standby", EAGER);
+                Admin admin = primary.clients().admin();
+                var producer = primary.clients().producer()) {
+            Map<String, String> hour = Map.of("retention.ms", "3600000");
+            done(admin.createTopics(List.of(
+                            new NewTopic("table", 1, (short) 1).configs(TABLE),
+                            new NewTopic("expiring", 1, (short) 1).configs(hour),
+                            new NewTopic("lengthened", 1, (short) 1).configs(hour)))
+                    .all());
+            standby.follow(primary);
+            standby.awaitCut();
+
+            primary.millrace("config", "set", "--topic", "lengthened", "retention.ms=-1")
+                    .assertSucceeded();
+            long oldMs = System.currentTimeMillis() - Duration.ofHours(2).toMillis();
+            for (String topic : List.of("lengthened", "expiring")) {
+                assertThat(producer.send(new ProducerRecord<>(topic, 0, oldMs, "key", "old")))
+                        .succeedsWithin(Region.LIMIT);
+            }
+            standby.awaitCut();
+
+            awaitCompaction(primary, standby, "table");
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .until(() -> standby.read("expiring").isEmpty());
+            assertThat(standby.read("lengthened")).containsExactly("old");
+        }
+    }
+
+    @Test
+    void plannedSwitchWaitsForAGroupThatHasMembersInTheStandby() {
+        var partition = new TopicPartition("orders", 0);
+        try (var primary = Region.single("members-primary");
+                var standby = Region.single("members-standby");
+                Admin admin = primary.clients().admin();
+                Admin own = standby.clients().admin()) {
+            primary.write("orders", List.of("a", "b"));
+            standby.follow(primary, "--topic", "orders");
+            standby.awaitCut();
+            try (var member =
+                    standby.clients().consumer(Map.of("group.id", "billing", "enable.auto.commit", "false"))) {
+                member.subscribe(Set.of("orders"));
+                Awaitility.await().atMost(Region.LIMIT).pollInSameThread().until(() -> {
+                    member.poll(Duration.ofMillis(100));
+                    return !member.assignment().isEmpty();
+                });
+                done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(2)))
+                        .all());
+
+                standby.awaitStatus("These groups do not get the primary's offsets", "billing");
+                assertThat(standby.millrace("doctor").out()).contains("billing");
+                assertThat(standby.millrace("standby", "promote").assertFailed().err())
+                        .contains("billing");
+            }
+            standby.awaitCut();
+
+            assertThat(standby.millrace("standby", "promote", "--force")
+                            .assertSucceeded()
+                            .out())
+                    .contains("--rewind --topic \"orders\"'");
+            assertThat(done(own.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())
+                            .values())
+                    .extracting(OffsetAndMetadata::offset)
+                    .containsExactly(2L);
+        }
+    }
+}

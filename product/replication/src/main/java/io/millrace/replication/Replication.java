@@ -299,7 +299,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
         partition.checkInSync(
                 nowNanos,
                 lastRoundNanos,
-                id -> FullFollowers.lagMaxNanos(image, id, partition.id(), lagMaxNanos),
+                id -> FullFollowers.lagMaxNanos(image, id, lagMaxNanos),
                 image.brokers(),
                 demoted);
     }

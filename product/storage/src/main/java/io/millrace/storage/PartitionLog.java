@@ -61,6 +61,9 @@ public interface PartitionLog extends LogView {
     /** Ends {@link #lostEndOffset} durably, because the leader's log does not have these offsets either. */
     CompletableFuture<Void> forgetLostEnd();
 
+    /** Raises {@link #lostEndOffset} to an end that only another replica has shown. It is durable with {@link #skipLostEnd}. */
+    CompletableFuture<Void> raiseLostEnd(long offset);
+
     /**
      * Continues the log at {@link #lostEndOffset}. The lost offsets become {@link #damage}. Changes nothing without a lost end.
      *

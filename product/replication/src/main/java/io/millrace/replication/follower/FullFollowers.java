@@ -19,12 +19,13 @@ public final class FullFollowers {
     private FullFollowers() {}
 
     /**
-     * The lag at which a leader removes a follower from the in-sync replicas.
+     * The lag at which a leader removes a follower from the in-sync replicas. It is short in internal topics too, because the reserve can run out,
+     * and a coordinator that waits for too long loads its state again.
      *
      * @param configuredNanos replica.lag.time.max.ms
      */
-    public static long lagMaxNanos(ClusterImage image, int brokerId, TopicIdPartition partition, long configuredNanos) {
-        return mayStop(image, brokerId, partition) ? Math.min(configuredNanos, LAG_MAX_NANOS) : configuredNanos;
+    public static long lagMaxNanos(ClusterImage image, int brokerId, long configuredNanos) {
+        return FullDisks.isMarked(image, brokerId) ? Math.min(configuredNanos, LAG_MAX_NANOS) : configuredNanos;
     }
 
     /** Whether a follower in a full directory may leave records for later. It stores them until leaders know not to wait for it. */

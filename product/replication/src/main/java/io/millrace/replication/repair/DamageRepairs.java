@@ -12,6 +12,7 @@ import io.millrace.replication.tiered.RemoteCopies;
 import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogStore;
+import io.millrace.storage.PartitionLog;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -157,7 +158,9 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
      */
     public CompletableFuture<List<LogRepairs.Offsets>> giveUp(
             Partition partition, LogRepairs.Offsets offsets, boolean force) {
-        if (partition.awaitedOffsets().isEmpty()) {
+        Optional<LogRepairs.Offsets> awaited = partition.awaitedOffsets();
+        PartitionLog log = partition.logIfOpen();
+        if (awaited.isEmpty() || log == null) {
             return inTurn(() -> repairOf(partition, false).giveUp(offsets, force));
         }
         if (!force) {
@@ -165,7 +168,10 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
                     + " was given up: the brokers " + partition.awaitedBrokers()
                     + " may have the offsets. Start them. --force gives up the offsets nevertheless.");
         }
-        return partition.forceComparison().thenCompose(_ -> giveUp(partition, offsets, true));
+        // The log has to know the offsets that only a follower has shown. Otherwise it would assign them again.
+        return log.raiseLostEnd(awaited.get().last() + 1)
+                .thenCompose(_ -> partition.forceComparison())
+                .thenCompose(_ -> giveUp(partition, offsets, true));
     }
 
     /** Answers the request of another broker. */

@@ -81,6 +81,14 @@ public final class LogWriter {
         return producers;
     }
 
+    private boolean mayUseReserve(Origin origin) {
+        return switch (origin) {
+            case CLIENT, IMPORT -> false;
+            case COORDINATOR -> !volume.isOutOfSpace();
+            case REPLICATION -> !volume.isOutOfSpaceForFollowers();
+        };
+    }
+
     /**
      * Adds an append to those of the next write, or completes it at once if it is rejected or a duplicate.
      *
@@ -89,9 +97,7 @@ public final class LogWriter {
     boolean append(AppendTask task, boolean mayFlush) throws IOException {
         LogConfig config = state.config();
         if (!volume.takesSpace(task.sizeInBytes())
-                && (task.append().origin() == Origin.CLIENT
-                        || task.append().origin() == Origin.IMPORT
-                        || volume.isOutOfSpace())) {
+                && !mayUseReserve(task.append().origin())) {
             task.refuse(Errors.KAFKA_STORAGE_ERROR, "the volume of " + volume.path() + " is nearly full");
             return true;
         }

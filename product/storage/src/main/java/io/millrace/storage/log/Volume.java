@@ -341,9 +341,14 @@ public final class Volume {
         return !isShortOfSpace();
     }
 
-    /** Whether only the last part of the reserve is free. No log may use that, because the broker stops if it cannot write its metadata. */
+    /** Whether only the last part of the reserve is free. No leader may use that, because the broker stops if it cannot write its metadata. */
     public boolean isOutOfSpace() {
         return space == Space.OUT;
+    }
+
+    /** Followers get a little more, so that among equal disks the leader is the first to reject an append. A coordinator then keeps its state. */
+    public boolean isOutOfSpaceForFollowers() {
+        return isOutOfSpace() && reachesMetadataReserve(remainingSpace.get() + metadataReserveBytes() / 4);
     }
 
     /** Whether space is short, but suffices for a new segment, so that an active one without records can be deleted. */
@@ -352,8 +357,11 @@ public final class Volume {
     }
 
     private boolean reachesMetadataReserve(long aboveReserve) {
-        long reserve = reserveBytes(config, totalBytes);
-        return Math.max(0, aboveReserve + reserve) < Math.min(reserve / 2, MAX_METADATA_RESERVE_BYTES);
+        return Math.max(0, aboveReserve + reserveBytes(config, totalBytes)) < metadataReserveBytes();
+    }
+
+    private long metadataReserveBytes() {
+        return Math.min(reserveBytes(config, totalBytes) / 2, MAX_METADATA_RESERVE_BYTES);
     }
 
     public Optional<Preallocator> preallocator() {

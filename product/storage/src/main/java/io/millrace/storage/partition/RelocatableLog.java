@@ -280,6 +280,11 @@ public final class RelocatableLog implements PartitionLog {
     }
 
     @Override
+    public CompletableFuture<Void> raiseLostEnd(long offset) {
+        return whenResumed(log -> log.raiseLostEnd(offset));
+    }
+
+    @Override
     public CompletableFuture<LogPosition> skipLostEnd() {
         return operations.start(new LogTruncation(this, LogTruncation.SKIP_LOST_END, false));
     }

@@ -331,6 +331,15 @@ public final class SegmentedLog {
                 .thenRun(() -> {});
     }
 
+    CompletableFuture<Void> raiseLostEnd(long offset) {
+        return withWriter(log -> {
+                    LostEnd known = state.lostEnd();
+                    state.lostEnd(new LostEnd(Math.max(offset, known.offset()), known.epochs()));
+                    return log;
+                })
+                .thenRun(() -> {});
+    }
+
     /** Replaces segments by a compacted one. See {@link LogWriter#replace}. */
     public CompletableFuture<Boolean> replace(List<Segment> cleaned, Segment by) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();

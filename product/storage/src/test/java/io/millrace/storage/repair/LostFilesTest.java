@@ -10,6 +10,7 @@ import io.millrace.storage.Batches;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogDamage;
+import io.millrace.storage.LogRepairs;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
@@ -149,6 +150,17 @@ class LostFilesTest {
         replica.repairFrom(intact);
 
         assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+
+    @Test
+    void skipsAnEndThatOnlyAnotherReplicaHasShown() throws IOException {
+        replica.await(replica.log().raiseLostEnd(END + 5).thenApply(_ -> END));
+
+        assertThat(replica.await(replica.log().skipLostEnd()).offset()).isEqualTo(END + 5);
+        assertThat(replica.await(sim.store().repairs().giveUp(Replica.ID, END, END + 4))
+                        .replaced())
+                .containsExactly(new LogRepairs.Offsets(END, END + 4));
+        assertThat(replica.log().damage()).isEmpty();
     }
 
     @Test

@@ -9,6 +9,7 @@ import io.millrace.compat.StartedCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -112,13 +113,41 @@ class ClusterDiskFullIT {
                 assertThat(JavaClients.done(
                                 admin.listConsumerGroupOffsets("group").partitionsToOffsetAndMetadata()))
                         .hasSize(WIDE_PARTITIONS);
-                // The leader rejects the commit, or it times out if a follower's volume is the first to be full.
-                assertThat(cluster.brokers()).anyMatch(broker -> broker.log().contains("only for the metadata"));
+                assertThat(cluster.brokers())
+                        .anyMatch(
+                                broker -> broker.log().contains("The log has rejected an append: KAFKA_STORAGE_ERROR"));
 
                 cluster.broker(0).millrace("topic", "delete", TOPIC, "--now").assertSucceeded();
 
                 awaitCommit(admin);
             }
+        }
+    }
+
+    @Test
+    void offsetCommitsDoNotWaitForAFollowerWhoseReserveIsUsedUp() throws Exception {
+        MountedVolume.prerequisite();
+        var settings = Map.of("replica.lag.time.max.ms", "600000", "offsets.topic.num.partitions", "1");
+        try (var volume = MountedVolume.inMemory(64);
+                var cluster = StartedCluster.start("full-follower", 2, settings);
+                var admin = cluster.clients().admin()) {
+            Map<String, String> small = new HashMap<>(settings);
+            small.put("log.dirs", volume.path().resolve("data").toString());
+            small.put("log.dir.reserve.bytes", "" + 16 * MB);
+            cluster.addBroker("full-follower", small);
+            cluster.broker(2).expectFailures(MountedVolume.DISK_ERRORS);
+            ClusterMetadata.awaitThreeVoters(cluster.clients());
+            JavaClients.done(admin.createTopics(List.of(new NewTopic(WIDE, WIDE_PARTITIONS, (short) 1)))
+                    .all());
+            awaitCommit(admin);
+            cluster.awaitInSync("__consumer_offsets");
+
+            Files.write(volume.path().resolve("filler"), new byte[(int) volume.usableBytes() - 4 * MB]);
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(2))
+                    .until(() -> cluster.broker(2).log().contains("only for the metadata"));
+
+            awaitCommit(admin);
         }
     }
 

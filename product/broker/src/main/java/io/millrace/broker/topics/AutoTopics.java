@@ -16,6 +16,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.controller.ReplicaPlacement;
+import io.millrace.protocol.connector.ConnectTopics;
 import io.millrace.security.acl.ClientAccess;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -68,7 +69,7 @@ public final class AutoTopics {
             createTransactionsTopic();
         } else if (topic.equals(Topic.SHARE_GROUP_STATE_TOPIC_NAME)) {
             createShareStateTopic();
-        } else if (!InternalTopics.isReserved(topic)) {
+        } else if (!InternalTopics.isReserved(topic) && !isOfWorkers(topic)) {
             Errors error = submitFor(
                     client,
                     request(topic, DEFAULT_PARTITIONS, DEFAULT_REPLICATION_FACTOR),
@@ -78,6 +79,11 @@ public final class AutoTopics {
             }
         }
         return Errors.UNKNOWN_TOPIC_OR_PARTITION;
+    }
+
+    /** A worker that has outlived its topics would get them back without compaction, and retention would then delete its connectors. */
+    private static boolean isOfWorkers(String topic) {
+        return ConnectTopics.isStorage(topic) || ConnectTopics.isTransient(topic);
     }
 
     /** Creates __consumer_offsets. */

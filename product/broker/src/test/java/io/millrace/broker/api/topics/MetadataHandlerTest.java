@@ -105,6 +105,15 @@ class MetadataHandlerTest {
     }
 
     @Test
+    void leavesTheTopicsOfConnectToItsWorkers() throws Exception {
+        send(9, named("__millrace_connect_configs"));
+        send(9, named("__millrace_connect_reports"));
+        cluster.create("behind-them", 1);
+        assertThat(cluster.metadata.image().topics().keySet())
+                .noneMatch(name -> name.startsWith("__millrace_connect_"));
+    }
+
+    @Test
     void rejectsInvalidTopicName() throws Exception {
         assertThat(topic(send(9, named("no spaces")), "no spaces").errorCode())
                 .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());

@@ -142,11 +142,10 @@ public final class TeamShares {
 
     /** Clients that return to their earlier size go on, also if the limit is newer than they are. */
     private Errors admitBytes(TeamLimits limits, Admission admission) {
-        long percent = limits.memoryPercent(key);
-        if (percent >= 100 || admission.priority() == Priority.CLEANUP) {
+        if (limits.memoryPercent(key) >= 100 || admission.priority() == Priority.CLEANUP) {
             return Errors.NONE;
         }
-        if (total(limits).bytes() <= budget.limitBytes(admission.priority()) / 100 * percent
+        if (limits.allowsMemory(key, total(limits).bytes(), budget.usedBytes(), budget.limitBytes(admission.priority()))
                 || admission.resumes().getAsBoolean()) {
             return Errors.NONE;
         }

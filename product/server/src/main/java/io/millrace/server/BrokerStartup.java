@@ -220,6 +220,7 @@ final class BrokerStartup {
         return new LocalTeamUse(
                 logDirs.replicas(),
                 logDirs::replicaSizes,
+                metadata.teams().storedBytes(),
                 metadata.memory(),
                 metadata.teams().coordinators(),
                 schemas::sizes);

@@ -1,5 +1,6 @@
 package io.millrace.broker.teams;
 
+import com.google.common.base.Suppliers;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.coordinator.TeamShares;
 import io.millrace.metadata.ClusterImage;
@@ -17,6 +18,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,6 +37,7 @@ import java.util.stream.Stream;
 public record LocalTeamUse(
         Replicas replicas,
         Supplier<ToLongFunction<Partition>> replicaSizes,
+        StoredBytes limitedBytes,
         BrokerMemory memory,
         List<TeamShares> coordinators,
         Supplier<Map<String, Long>> subjects) {
@@ -44,18 +47,19 @@ public record LocalTeamUse(
     TeamsReport measure(ClusterImage image, List<TeamLimits> teams, boolean brief) {
         boolean needsSubjects = !brief && (!teams.isEmpty() || isNearlyFull(memory.budget(StateKind.SCHEMAS)));
         Map<String, Long> subjectSizes = needsSubjects ? subjects.get() : Map.of();
+        Map<String, Long> bytes = brief ? bytesForLimits(image, teams) : bytes(image, teams);
         List<TeamsReport.Use> uses = teams.stream()
-                .map(team -> use(image, team, brief, subjectSizes))
+                .map(team -> use(team, brief, bytes.getOrDefault(team.prefix(), 0L), subjectSizes))
                 .toList();
         return new TeamsReport(List.of(), uses, brief ? List.of() : holders(image, subjectSizes), List.of());
     }
 
-    private TeamsReport.Use use(ClusterImage image, TeamLimits team, boolean brief, Map<String, Long> subjectSizes) {
+    private TeamsReport.Use use(TeamLimits team, boolean brief, long bytes, Map<String, Long> subjectSizes) {
         Map<String, Long> use = new HashMap<>();
         Map<String, Long> claims = new HashMap<>();
         List<String> refusals = new ArrayList<>();
         if (!brief || team.has(TeamLimits.STORED_BYTES)) {
-            use.put(TeamLimits.STORED_BYTES, storedBytes(image, team, brief));
+            use.put(TeamLimits.STORED_BYTES, bytes);
         }
         LongSummaryStatistics own = subjectSizes.entrySet().stream()
                 .filter(subject -> team.covers(subject.getKey()))
@@ -80,36 +84,62 @@ public record LocalTeamUse(
         return new TeamsReport.Use(replicas.brokerId(), team.prefix(), use, claims, refusals);
     }
 
-    private long storedBytes(ClusterImage image, TeamLimits team, boolean isForLimit) {
-        ToLongFunction<Partition> sizes = replicaSizes.get();
-        return partitions(image, team::covers)
-                .filter(partition -> partition.leader() == replicas.brokerId())
-                .mapToLong(partition -> storedBytes(partition, sizes, isForLimit))
-                .sum();
+    private Map<String, Long> bytes(ClusterImage image, List<TeamLimits> teams) {
+        ToLongFunction<Partition> fileSizes = replicaSizes.get();
+        return teams.stream()
+                .collect(Collectors.toMap(
+                        TeamLimits::prefix,
+                        team -> partitions(image, team::covers)
+                                .filter(this::leads)
+                                .mapToLong(partition -> Optional.ofNullable(partition.logIfOpen())
+                                        .map(PartitionLog::retainedBytes)
+                                        .orElseGet(() -> fileSizes.applyAsLong(partition)))
+                                .sum()));
+    }
+
+    private Map<String, Long> bytesForLimits(ClusterImage image, List<TeamLimits> teams) {
+        Supplier<ToLongFunction<Partition>> fileSizes = Suppliers.memoize(replicaSizes::get);
+        return limitedBytes.count(
+                teams.stream().filter(team -> team.has(TeamLimits.STORED_BYTES)).toList(),
+                () -> image.replicas().topicsOn(replicas.brokerId()),
+                topic -> {
+                    LongSummaryStatistics sizes = partitions(topic)
+                            .mapToLong(partition -> leads(partition) ? bytesForLimit(partition, fileSizes) : 0)
+                            .summaryStatistics();
+                    return new StoredBytes.Size(sizes.getSum(), sizes.getCount());
+                },
+                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+    }
+
+    /** Only an open log knows which of its records were purged, so the files of another must not refuse records. */
+    private long bytesForLimit(Partition partition, Supplier<ToLongFunction<Partition>> fileSizes) {
+        PartitionLog log = partition.logIfOpen();
+        if (log != null) {
+            return log.retainedBytes();
+        }
+        if (fileSizes.get().applyAsLong(partition) > 0) {
+            var _ = partition.anyLog();
+            limitedBytes.changed(partition.id().topic());
+        }
+        return 0;
+    }
+
+    private boolean leads(Partition partition) {
+        return partition.leader() == replicas.brokerId();
     }
 
     /** Returns this broker's replicas of some topics. */
     private Stream<Partition> partitions(ClusterImage image, Predicate<String> topics) {
         return image.replicas().topicsOn(replicas.brokerId()).stream()
                 .filter(topics)
-                .flatMap(name -> Stream.ofNullable(replicas.topic(name)))
+                .flatMap(this::partitions);
+    }
+
+    private Stream<Partition> partitions(String name) {
+        return Stream.ofNullable(replicas.topic(name))
                 .flatMap(topic -> IntStream.range(0, topic.partitionCount())
                         .boxed()
                         .flatMap(index -> Stream.ofNullable(topic.partition(index))));
-    }
-
-    /** Only an open log knows which of its records were purged, so the files of another must not refuse records. */
-    private static long storedBytes(Partition partition, ToLongFunction<Partition> fileSizes, boolean isForLimit) {
-        PartitionLog log = partition.logIfOpen();
-        if (log != null) {
-            return log.retainedBytes();
-        }
-        long inFiles = fileSizes.applyAsLong(partition);
-        if (isForLimit && inFiles > 0) {
-            var _ = partition.anyLog();
-            return 0;
-        }
-        return inFiles;
     }
 
     private List<TeamsReport.Holder> holders(ClusterImage image, Map<String, Long> subjectSizes) {

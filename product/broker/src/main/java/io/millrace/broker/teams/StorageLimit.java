@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 public interface StorageLimit {
     StorageLimit NONE = _ -> null;
 
-    /** Returns the reason why it may not, or null. */
+    /** Returns the reason why it may not, or null. To be called for each write to a topic that exists. */
     @Nullable
     String refusal(String topic);
 }

@@ -35,7 +35,7 @@ import org.slf4j.event.Level;
  */
 public final class TeamCounter implements MetadataLog.ImageListener, StorageLimit, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TeamCounter.class);
-    private static final long INTERVAL_MS = 2_000;
+    static final long INTERVAL_MS = 2_000;
 
     /** The shortest pause, if clients wait for a count. */
     private static final long PAUSE_MS = 50;
@@ -50,6 +50,8 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
     private final CountDownLatch closed = new CountDownLatch(1);
     private final CompletableFuture<Void> firstLimit = new CompletableFuture<>();
     private volatile List<TeamLimits> teams = List.of();
+    private final StoredBytes storedBytes = new StoredBytes();
+    private volatile boolean limitsBytes;
     private volatile List<Full> full = List.of();
 
     private record Full(TeamLimits team, String message) {}
@@ -77,6 +79,10 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
         return List.of(shares(StateKind.GROUPS), shares(StateKind.TRANSACTIONS), shares(StateKind.SHARE_STATE));
     }
 
+    public StoredBytes storedBytes() {
+        return storedBytes;
+    }
+
     public List<TeamLimits> teams() {
         return teams;
     }
@@ -90,6 +96,9 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
 
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+        if (!delta.topics().isEmpty()) {
+            storedBytes.topicsChanged();
+        }
         if (!before.access().quotas().equals(after.access().quotas())) {
             teams = TeamLimits.all(after.access().quotas());
             countSoon();
@@ -123,8 +132,9 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
     private void count(OperationClient brokers, List<TeamLimits> all) {
         Set<String> prefixes = all.stream().map(TeamLimits::prefix).collect(Collectors.toSet());
         coordinators().forEach(coordinator -> coordinator.retain(prefixes));
-        if (!TeamLimits.areEnforced(metadata.image())
-                || all.stream().noneMatch(team -> COUNTED.stream().anyMatch(team::has))) {
+        boolean isEnforced = TeamLimits.areEnforced(metadata.image());
+        limitsBytes = isEnforced && all.stream().anyMatch(team -> team.has(TeamLimits.STORED_BYTES));
+        if (!isEnforced || all.stream().noneMatch(team -> COUNTED.stream().anyMatch(team::has))) {
             full = List.of();
             return;
         }
@@ -169,6 +179,9 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
             if (each.team().covers(topic)) {
                 return each.message();
             }
+        }
+        if (limitsBytes) {
+            storedBytes.changed(topic);
         }
         return null;
     }

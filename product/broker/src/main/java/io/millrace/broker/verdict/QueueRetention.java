@@ -101,7 +101,8 @@ public record QueueRetention(String group, Level level, String finding, String a
                     group,
                     level,
                     loss + " when a partition exceeds " + bytes + " bytes.",
-                    "If the disks have room, remove the limit: " + topic.setting("retention.bytes=-1")));
+                    "If the disks have room, raise the limit. Unless the topic's prefix has a range for it, you can remove it: "
+                            + topic.setting("retention.bytes=-1")));
         }
         return found;
     }

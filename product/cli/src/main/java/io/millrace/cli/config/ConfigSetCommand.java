@@ -1,5 +1,6 @@
 package io.millrace.cli.config;
 
+import io.millrace.cli.topic.ConfigEdits;
 import io.millrace.cli.topic.SettingUnits;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.security.acl.Principals;
@@ -39,7 +40,7 @@ final class ConfigSetCommand extends ConfigChange {
         Principals.parseList(values.getOrDefault(BrokerAclKeys.SUPER_USERS, ""))
                 .forEach(principal -> warnOfUnusedPrincipal(admin, principal.toString()));
         values.forEach((key, value) -> {
-            String shown = shown(key, value);
+            String shown = ConfigEdits.shown(key, value);
             printResult("Set " + key + " to " + shown + " for " + target.describe() + '.', "key", key, "value", shown);
         });
     }

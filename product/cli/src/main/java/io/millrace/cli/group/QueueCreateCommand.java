@@ -33,6 +33,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.PolicyViolationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -118,7 +119,7 @@ final class QueueCreateCommand extends AdminCommand {
         Optional<TopicLimits> jobs = Optional.ofNullable(topic).map(name -> limits(admin, name));
         List<QueueRetention> risks = new ArrayList<>();
         jobs.ifPresent(limits -> risks.addAll(QueueRetention.ofJobs(group, settings, limits, 0)));
-        if (create(admin, letters, QueueSetup.letterConfig(jobs))) {
+        if (createForLetters(admin, letters, jobs)) {
             created.add(letters);
         } else {
             enable(admin, letters);
@@ -231,6 +232,18 @@ final class QueueCreateCommand extends AdminCommand {
         }
         if (!Boolean.parseBoolean(present.get(QueueSetup.ENABLE).value())) {
             set(admin, resource, Map.of(QueueSetup.ENABLE, "true"), false);
+        }
+    }
+
+    /** A range of the prefix can forbid an unlimited retention. Only the user can choose one at which dead letters may be deleted. */
+    private static boolean createForLetters(Admin admin, String name, Optional<TopicLimits> jobs) {
+        try {
+            return create(admin, name, QueueSetup.letterConfig(jobs));
+        } catch (PolicyViolationException e) {
+            throw CliException.failed(
+                    e.getMessage() + " For other settings, first run 'millrace topic create " + name
+                            + " --config KEY=VALUE'.",
+                    e);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Optional;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 
 /** Reads and writes the values of the limits of a prefix. */
-final class LimitText {
+public final class LimitText {
     private LimitText() {}
 
     /** Reads {@code KEY=VALUE}. A size or a time may have a unit. */
@@ -22,19 +22,27 @@ final class LimitText {
             throw CliException.usage("'" + assignment + "' is no limit like partitions=200.");
         }
         String key = assignment.substring(0, equals);
-        String text = assignment.substring(equals + 1);
+        try {
+            return new Op(key, value(key, assignment.substring(equals + 1)));
+        } catch (IllegalArgumentException e) {
+            throw CliException.usage(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** @throws IllegalArgumentException with a sentence about the key or the value */
+    public static double value(String key, String text) {
         TeamLimits.keyError(key).ifPresent(LimitText::refuse);
         double value = Optional.ofNullable(Longs.tryParse(text))
                 .or(() -> isSize(key) ? Quantities.bytes(text) : Optional.empty())
                 .or(() -> isTime(key) ? Quantities.millis(text) : Optional.empty())
-                .orElseThrow(() -> CliException.usage("The limit " + key + " needs a value like "
+                .orElseThrow(() -> new IllegalArgumentException("The limit " + key + " needs a value like "
                         + (isSize(key) ? "50G" : isTime(key) ? "30d" : "20") + ", not '" + text + "'."));
         TeamLimits.error(key, value).ifPresent(LimitText::refuse);
-        return new Op(key, value);
+        return value;
     }
 
     private static void refuse(String error) {
-        throw CliException.usage(error);
+        throw new IllegalArgumentException(error);
     }
 
     private static boolean isSize(String key) {

@@ -14,7 +14,6 @@ import java.util.StringJoiner;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
@@ -77,9 +76,9 @@ final class TopicAlterCommand extends AdminCommand {
 
     @Override
     protected void run(Admin admin) {
-        List<AlterConfigOp> changes = configChanges();
+        ConfigEdits changes = configChanges();
         if (replicationFactor != null) {
-            if (partitions != null || !changes.isEmpty()) {
+            if (partitions != null || !changes.operations().isEmpty()) {
                 throw CliException.usage(
                         "--replication-factor cannot be combined with other changes. Run the command twice.");
             }
@@ -89,13 +88,13 @@ final class TopicAlterCommand extends AdminCommand {
         if (throttleMib != null) {
             throw CliException.usage("--throttle needs --replication-factor.");
         }
-        if (partitions == null && changes.isEmpty()) {
+        if (partitions == null && changes.operations().isEmpty()) {
             throw CliException.usage(
                     "Nothing to change. Use --partitions N, --replication-factor N, --config KEY=VALUE or --reset KEY.");
         }
         Supplier<String> change = () -> {
             send(admin, changes, true);
-            return change(admin);
+            return change(admin, changes);
         };
         if (!isConfirmed(confirmation, change)) {
             return;
@@ -105,7 +104,7 @@ final class TopicAlterCommand extends AdminCommand {
         printResult("Altered topic " + topic + ".", "topic", topic, "altered", true);
     }
 
-    private void send(Admin admin, List<AlterConfigOp> changes, boolean onlyValidates) {
+    private void send(Admin admin, ConfigEdits changes, boolean onlyValidates) {
         if (partitions != null) {
             var increase = Map.of(topic, NewPartitions.increaseTo(partitions));
             awaitTopic(
@@ -113,13 +112,8 @@ final class TopicAlterCommand extends AdminCommand {
                     admin.createPartitions(increase, new CreatePartitionsOptions().validateOnly(onlyValidates))
                             .all());
         }
-        if (!changes.isEmpty()) {
-            var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-            awaitTopic(
-                    topic,
-                    admin.incrementalAlterConfigs(
-                                    Map.of(resource, changes), new AlterConfigsOptions().validateOnly(onlyValidates))
-                            .all());
+        if (!changes.operations().isEmpty()) {
+            changes.send(admin, onlyValidates);
         }
     }
 
@@ -153,17 +147,14 @@ final class TopicAlterCommand extends AdminCommand {
         }
     }
 
-    private String change(Admin admin) {
+    private String change(Admin admin, ConfigEdits changes) {
         int present = describeTopic(admin, topic).partitions().size();
         var text = new StringJoiner("\n  ").add("This changes topic " + topic + ':');
         if (partitions != null) {
             text.add("partitions: " + present + " -> " + partitions
                     + ". Keys get other partitions, and the number cannot be lowered again.");
         }
-        Map<String, String> before = presentConfig(admin);
-        SettingUnits.resolve(configs)
-                .forEach((key, value) -> text.add(key + ": " + before.getOrDefault(key, "unknown") + " -> " + value));
-        resets.forEach(key -> text.add(key + ": " + before.getOrDefault(key, "unknown") + " -> default of the broker"));
+        changes.describe(presentConfig(admin)).forEach(text::add);
         return text.toString();
     }
 
@@ -178,12 +169,12 @@ final class TopicAlterCommand extends AdminCommand {
         }
     }
 
-    private List<AlterConfigOp> configChanges() {
+    private ConfigEdits configChanges() {
         List<AlterConfigOp> changes = new ArrayList<>();
         SettingUnits.resolve(configs)
                 .forEach((key, value) ->
                         changes.add(new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET)));
         resets.forEach(key -> changes.add(new AlterConfigOp(new ConfigEntry(key, ""), AlterConfigOp.OpType.DELETE)));
-        return changes;
+        return new ConfigEdits(new ConfigResource(ConfigResource.Type.TOPIC, topic), changes);
     }
 }

@@ -135,6 +135,20 @@ class UserPlanTest {
     }
 
     @Test
+    void doesNotEndItsOwnAccessAsASuperUser() {
+        cluster.resources.userGroups().put("platform", new HashSet<>(Set.of("root")));
+        cluster.logins = new Logins(Optional.of("root"), Set.of("Group:platform", "Group:next"), Optional.empty());
+
+        assertThat(cluster.plan("userGroups: {platform: [other]}", false).problems())
+                .singleElement()
+                .asString()
+                .contains("no longer be a super user");
+        assertThat(cluster.plan("userGroups: {platform: [other], next: [root]}", false)
+                        .problems())
+                .isEmpty();
+    }
+
+    @Test
     void prunesAnOwnerWithItsAccessToDeadLetters() {
         ModelCluster owned = ModelCluster.of("""
                 acls:

@@ -1,5 +1,6 @@
 package io.millrace.coordinator.team;
 
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -8,6 +9,9 @@ import java.util.Set;
 public final class OwnerSizes {
     private final Map<String, Long> bytes = new HashMap<>();
     private final Map<String, Total> totals = new HashMap<>();
+
+    /** The lengths of these prefixes. There are far fewer of them than teams. */
+    private final BitSet lengths = new BitSet();
 
     public record Total(long names, long bytes) {
         public static final Total NONE = new Total(0, 0);
@@ -21,9 +25,11 @@ public final class OwnerSizes {
     public synchronized void add(String owner, long change) {
         int before = bytes.size();
         bytes.merge(owner, change, (present, added) -> present + added == 0 ? null : present + added);
-        if (!totals.isEmpty()) {
-            Total growth = new Total(bytes.size() - before, change);
-            totals.replaceAll((prefix, total) -> owner.startsWith(prefix) ? total.plus(growth) : total);
+        for (int length = lengths.nextSetBit(0);
+                length >= 0 && length <= owner.length();
+                length = lengths.nextSetBit(length + 1)) {
+            totals.computeIfPresent(
+                    owner.substring(0, length), (_, total) -> total.plus(new Total(bytes.size() - before, change)));
         }
     }
 
@@ -33,6 +39,7 @@ public final class OwnerSizes {
 
     /** Only the first call for a prefix looks at all owners. */
     public synchronized Total total(String prefix) {
+        lengths.set(prefix.length());
         return totals.computeIfAbsent(
                 prefix,
                 _ -> bytes.entrySet().stream()
@@ -42,7 +49,10 @@ public final class OwnerSizes {
     }
 
     public synchronized void retainTotals(Set<String> prefixes) {
-        totals.keySet().retainAll(prefixes);
+        if (totals.keySet().retainAll(prefixes)) {
+            lengths.clear();
+            totals.keySet().forEach(prefix -> lengths.set(prefix.length()));
+        }
     }
 
     public synchronized void addTo(Map<String, Long> all) {

@@ -184,6 +184,20 @@ public record TeamLimits(String prefix, SortedMap<String, Long> values) {
         return values.getOrDefault(MEMORY_PERCENT, has(key) ? DEFAULT_MEMORY_PERCENT : 100L);
     }
 
+    /**
+     * Whether a team may have this much of a memory budget. Without {@link #MEMORY_PERCENT} it gets no more than stays free, so that several teams
+     * together leave room for the others.
+     *
+     * @param key the limit of the names in that budget
+     * @param usedBytes by all, including the team
+     */
+    public boolean allowsMemory(String key, long ownBytes, long usedBytes, long budgetBytes) {
+        long percent = memoryPercent(key);
+        return percent >= 100
+                || (ownBytes <= budgetBytes / 100 * percent
+                        && (has(MEMORY_PERCENT) || ownBytes <= budgetBytes - usedBytes));
+    }
+
     /** Returns the smallest share of any budget. */
     public long memoryPercent() {
         return Stream.of(GROUPS, TRANSACTIONAL_IDS, SUBJECTS)
@@ -270,7 +284,8 @@ public record TeamLimits(String prefix, SortedMap<String, Long> values) {
      */
     public String refusal(String key, String use, String remedy) {
         long value = key.equals(MEMORY_PERCENT) ? memoryPercent() : limit(key);
-        return "The prefix '" + prefix + "' has the limit " + key + '=' + value + ", and " + use + ". " + remedy
-                + ", or ask an administrator to change the limit with 'millrace quota set --prefix'.";
+        String implied = key.equals(MEMORY_PERCENT) && !has(key) ? ", but at most as much as stays free" : "";
+        return "The prefix '" + prefix + "' has the limit " + key + '=' + value + implied + ", and " + use + ". "
+                + remedy + ", or ask an administrator to change the limit with 'millrace quota set --prefix'.";
     }
 }

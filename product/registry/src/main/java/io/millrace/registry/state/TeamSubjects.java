@@ -6,6 +6,7 @@ import io.millrace.registry.state.RegistryRecord.ConfigSet;
 import io.millrace.registry.state.RegistryRecord.ModeSet;
 import io.millrace.registry.state.RegistryRecord.VersionSet;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /** Refuses writes that would exceed the {@link TeamLimits} of a subject. Soft-deleted subjects count, because they stay in memory. */
@@ -52,13 +53,14 @@ final class TeamSubjects {
     }
 
     private static void checkMemory(RegistryState before, RegistryState after, TeamLimits team, long budgetBytes) {
-        long percent = team.memoryPercent(TeamLimits.SUBJECTS);
-        long share = budgetBytes / 100 * percent;
-        if (percent >= 100 || after.heapBytes() <= share) {
+        LongPredicate isAllowed =
+                bytes -> team.allowsMemory(TeamLimits.SUBJECTS, bytes, after.heapBytes(), budgetBytes);
+        if (isAllowed.test(after.heapBytes())) {
             return;
         }
         long present = bytes(before, team);
-        if (bytes(after, team) > Math.max(present, share)) {
+        long wanted = bytes(after, team);
+        if (wanted > present && !isAllowed.test(wanted)) {
             String use = "it has " + 100 * present / budgetBytes + " % of the memory budget 'schemas'";
             throw new RegistryException(ErrorCode.NOT_PERMITTED, team.refusal(TeamLimits.MEMORY_PERCENT, use, REMEDY));
         }

@@ -33,6 +33,7 @@ import org.jose4j.lang.UnresolvableKeyException;
  * decide what a user may do. Safe for any thread.
  */
 public final class BearerTokens implements AutoCloseable {
+    private static final String GOOGLE = "accounts.google.com";
     private static final Pattern FILE_URL = Pattern.compile("(?i)file:(?://[^/]*)?(?:/(?=[a-z]:/))?(.+)");
 
     /** Limits the requests to the identity provider that clients can cause. */
@@ -81,6 +82,11 @@ public final class BearerTokens implements AutoCloseable {
         settings.otherIssuers().forEach((name, url) -> others.put(url, issuer(name + ':', url, "", pauseMs)));
     }
 
+    /** Google's tokens can name their issuer without the scheme. */
+    private static List<String> spellings(String issuer) {
+        return issuer.equals("https://" + GOOGLE) ? List.of(issuer, GOOGLE) : List.of(issuer);
+    }
+
     private Issuer issuer(String prefix, String issuer, String keysUrl, long pauseMs) {
         SigningKeys keys = keys(settings.values(), issuer, keysUrl, pauseMs);
         JwtConsumerBuilder builder = new JwtConsumerBuilder()
@@ -96,7 +102,7 @@ public final class BearerTokens implements AutoCloseable {
             builder.setExpectedAudience(false, settings.audiences().toArray(String[]::new)); // see requireAudience
         }
         if (settings.values().find(BrokerBearerTokenKeys.ISSUER).isPresent()) {
-            builder.setExpectedIssuer(issuer);
+            builder.setExpectedIssuers(true, spellings(issuer).toArray(String[]::new));
         }
         return new Issuer(prefix, keys, builder.build());
     }
@@ -130,9 +136,9 @@ public final class BearerTokens implements AutoCloseable {
     /** The main issuer refuses what is malformed or of an unknown issuer. */
     private Issuer issuerOf(String token) {
         try {
-            return others.isEmpty()
-                    ? main
-                    : others.getOrDefault(UNVERIFIED.processToClaims(token).getIssuer(), main);
+            String named =
+                    others.isEmpty() ? "" : UNVERIFIED.processToClaims(token).getIssuer();
+            return others.getOrDefault(GOOGLE.equals(named) ? "https://" + GOOGLE : named, main);
         } catch (InvalidJwtException | MalformedClaimException _) {
             return main;
         }

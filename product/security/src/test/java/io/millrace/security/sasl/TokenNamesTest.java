@@ -86,6 +86,14 @@ class TokenNamesTest {
         }
     }
 
+    @Test
+    void acceptsOnlyTheIssuerOfGoogleWithoutItsScheme() throws JoseException {
+        assertThat(logIn("oidc.issuer=https://accounts.google.com", mainKey, "iss='accounts.google.com'"))
+                .startsWith("as ann");
+        assertThat(logIn("oidc.issuer=https://login.test", mainKey, "iss='login.test'"))
+                .doesNotStartWith("as ");
+    }
+
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             groups.claim.name=g                                   | x=1                               | as ann []

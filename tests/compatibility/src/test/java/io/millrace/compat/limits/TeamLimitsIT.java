@@ -84,6 +84,7 @@ class TeamLimitsIT {
                     .isBetween(10, 100);
             assertThat(untilRefused(i -> team.transactionalId("a." + LONG + i))).isBetween(10, 100);
             fillsSubjects();
+            secondTeamFillsItsShare(team);
             otherTeamWorks(team);
             assertThat(broker.millrace("doctor").out())
                     .contains(
@@ -107,6 +108,14 @@ class TeamLimitsIT {
                                 .hasOffset());
             }
         }
+    }
+
+    /** With a half for each, the two would leave nothing. */
+    private static void secondTeamFillsItsShare(TeamClients team) {
+        team.limit("c.", Map.of("groups", 1_000, "transactional.ids", 1_000));
+        assertThat(untilRefused(i -> team.group("c." + i, "a.0", 50, "m".repeat(4_000))))
+                .isBetween(5, 50);
+        assertThat(untilRefused(i -> team.transactionalId("c." + LONG + i))).isBetween(5, 50);
     }
 
     private static void runningApplicationsGoOnAboveANewLimit(TeamClients team) {

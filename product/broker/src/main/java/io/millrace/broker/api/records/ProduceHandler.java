@@ -152,7 +152,7 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
                         && !context.clientId().equals(ADMIN_CLIENT_ID))) {
             error = Errors.INVALID_TOPIC_EXCEPTION;
         }
-        String full = storage.refusal(name);
+        String full = topicReplicas == null ? null : storage.refusal(name);
         for (PartitionBatch data : topic.partitions()) {
             if (topicReplicas == null || error != Errors.NONE) {
                 pending.reject(topic.name(), data.index(), error);

@@ -16,6 +16,7 @@ import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.user.PasswordRequests;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.metadata.team.TeamLimits;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.records.ClusterAdmin;
@@ -112,7 +113,8 @@ public record ChangeSender(
                 && changes.stream()
                         .map(Change::id)
                         .anyMatch(id -> id.section() == Section.LIMITS
-                                && topic.id().name().startsWith(id.name()));
+                                && TeamLimits.of(id.name(), Map.of())
+                                        .covers(topic.id().name()));
     }
 
     /** A job that applies files regularly would otherwise hide a mistaken deletion behind an empty topic. */

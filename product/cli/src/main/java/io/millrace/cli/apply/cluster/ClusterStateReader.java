@@ -91,6 +91,8 @@ public final class ClusterStateReader {
         }
         if (needs(Section.USERS, wanted.users())) {
             orGap("the users", "Describe", () -> readUsers(login, !brokerConfig.isEmpty()));
+        } else if (needs(Section.USER_GROUPS, wanted.userGroups())) {
+            logins = logins(login, !brokerConfig.isEmpty(), Optional.empty());
         }
         if (needs(Section.QUOTAS, wanted.quotasIn(Section.QUOTAS))) {
             orGap("the quotas", "DescribeConfigs", () -> found.quotas().putAll(PolicyReader.quotas(admin)));
@@ -175,10 +177,14 @@ public final class ClusterStateReader {
     private void readUsers(Optional<String> login, boolean mayReadConfig) {
         try {
             Optional<String> uncompared = new UserStateReader(admin, wanted, found).read();
-            logins = new ClusterTraits.Logins(login, mayReadConfig ? SuperUsers.of(admin) : Set.of(), uncompared);
+            logins = logins(login, mayReadConfig, uncompared);
         } catch (UnsupportedVersionException e) {
             unsupported.put(Section.USERS, "The cluster stores no users: " + e.getMessage());
         }
+    }
+
+    private ClusterTraits.Logins logins(Optional<String> own, boolean mayReadConfig, Optional<String> uncompared) {
+        return new ClusterTraits.Logins(own, mayReadConfig ? SuperUsers.of(admin) : Set.of(), uncompared);
     }
 
     private void readUserGroups() {

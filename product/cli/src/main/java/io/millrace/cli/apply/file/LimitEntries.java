@@ -1,6 +1,6 @@
 package io.millrace.cli.apply.file;
 
-import io.millrace.cli.apply.plan.SettingText;
+import io.millrace.cli.quota.LimitText;
 import io.millrace.metadata.team.TeamLimits;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -21,16 +21,11 @@ final class LimitEntries {
     }
 
     private static double value(YamlValue limit) {
-        String key = limit.name();
-        refuse(limit, TeamLimits.keyError(key));
-        String number = SettingText.canonical(key, limit.text());
-        if (!number.matches("-?\\d+")) {
-            String units = SettingText.isTime(key) ? ", or a time such as 12h or 30d" : "";
-            throw limit.invalid("a whole number" + (key.endsWith(".bytes") ? ", or a size such as 50GB or 1T" : units));
+        try {
+            return LimitText.value(limit.name(), limit.text().strip());
+        } catch (IllegalArgumentException e) {
+            throw limit.error(String.valueOf(e.getMessage()));
         }
-        double value = Double.parseDouble(number);
-        refuse(limit, TeamLimits.error(key, value));
-        return value;
     }
 
     private static void refuse(YamlValue value, Optional<String> error) {

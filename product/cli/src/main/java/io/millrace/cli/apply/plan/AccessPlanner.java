@@ -139,7 +139,13 @@ record AccessPlanner(PlanDraft draft) {
                     new ChangeRequest.AddMember(user));
         }
         for (String user : new TreeSet<>(present)) {
-            if (!wanted.contains(user)) {
+            if (!wanted.contains(user) && endsOwnAccess(group, user)) {
+                draft.problem(
+                        id,
+                        "This command logs in as " + user
+                                + ", who would no longer be a super user, so it could not finish."
+                                + " Keep that member, or log in as another super user.");
+            } else if (!wanted.contains(user)) {
                 draft.add(
                         Change.Action.ALTER,
                         id,
@@ -148,6 +154,13 @@ record AccessPlanner(PlanDraft draft) {
                         new ChangeRequest.RemoveMember(user));
             }
         }
+    }
+
+    private boolean endsOwnAccess(String group, String user) {
+        ClusterTraits.Logins logins = draft.cluster.logins();
+        return logins.own().equals(Optional.of(user))
+                && logins.superUsers().contains("Group:" + group)
+                && !draft.staysSuperUser(user);
     }
 
     private void planQuotas() {

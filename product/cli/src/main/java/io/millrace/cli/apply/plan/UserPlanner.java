@@ -2,7 +2,6 @@ package io.millrace.cli.apply.plan;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import java.util.Set;
 import org.apache.kafka.common.config.types.Password;
 
 /** Plans users and their passwords. It never changes the login of the command, which could then not finish its work. */
@@ -46,7 +45,7 @@ record UserPlanner(PlanDraft draft) {
     }
 
     private void prune(ResourceId id) {
-        if (isOwn(id) || isSuperUser(id.name())) {
+        if (isOwn(id) || draft.staysSuperUser(id.name())) {
             draft.warn(
                     id,
                     "It stays, because " + (isOwn(id) ? "this command logs in with it" : "it is a super user")
@@ -62,17 +61,6 @@ record UserPlanner(PlanDraft draft) {
             }
         });
         draft.add(Change.Action.DELETE, id, "", "its password and its groups", new ChangeRequest.DeleteUser());
-    }
-
-    private boolean isSuperUser(String user) {
-        Set<String> superUsers = draft.cluster.logins().superUsers();
-        return superUsers.contains("User:" + user)
-                || draft.present.userGroups().entrySet().stream()
-                        .anyMatch(group -> superUsers.contains("Group:" + group.getKey())
-                                && draft.wanted
-                                        .userGroups()
-                                        .getOrDefault(group.getKey(), group.getValue())
-                                        .contains(user));
     }
 
     private boolean isOwn(ResourceId id) {

@@ -49,7 +49,9 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         }
         if (isForced) {
             err().println(possibleLoss(status) + " Keep clients away from the old primary: it is not told.");
-            status.stoppedTopics()
+            status.topics().stream()
+                    .filter(topic ->
+                            !topic.problem().isEmpty() && !topic.state().equals(StandbyStatus.DELETED))
                     .forEach(topic -> err().println(topic.name() + " is not up to date. " + topic.problem()));
             groupsBehind(status).ifPresent(err()::println);
             err().flush();

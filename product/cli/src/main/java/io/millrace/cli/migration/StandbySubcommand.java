@@ -56,6 +56,8 @@ abstract class StandbySubcommand extends ResultCommand {
                     : "The first copy is not complete, so a forced promotion can lose any record.";
         }
         return records + " what was written in the last " + Amounts.duration(status.lagMs())
-                + (status.stoppedTopics().isEmpty() ? "." : ", and all that the stopped topics lack.");
+                + (status.stoppedTopics().isEmpty()
+                        ? "."
+                        : ", and all that the stopped topics have got since they stopped. Transactions that wrote to those stay visible in other topics, and their offsets stay committed.");
     }
 }

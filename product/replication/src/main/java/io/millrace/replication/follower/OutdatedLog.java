@@ -16,7 +16,12 @@ public final class OutdatedLog {
 
     /** Whether a tombstone behind the log's end may have expired. Half of the retention is a margin for the clocks of producers. */
     public static boolean hasOldEnd(PartitionLog log, long nowMs) {
-        long marginMs = log.config().cleanup().compaction().deleteRetentionMs() / 2;
+        return hasOldEnd(log, nowMs, log.config().cleanup().compaction().deleteRetentionMs());
+    }
+
+    /** @param tombstoneMs the time for which the source of the log keeps tombstones */
+    public static boolean hasOldEnd(PartitionLog log, long nowMs, long tombstoneMs) {
+        long marginMs = tombstoneMs / 2;
         try {
             long end = log.end().offset();
             // A segment without timestamps reports the time of its file, which a cut or a copy renews.

@@ -5,6 +5,7 @@ import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.standby.CopyMark;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -18,11 +19,14 @@ import org.apache.kafka.common.config.TopicConfig;
 /**
  * Raises the offsets up to which copies delete, compact and upload their records. Records arrive before the settings under which the primary has
  * taken them, so a limit is an offset from before the last copy of the settings. A forced promotion can truncate back to the saved cut, so
- * compaction, which removes earlier values, also stays before the transactions that are not complete in it. Used by the director's thread.
+ * compaction and uploads, which it cannot undo, also stay before the transactions that are not complete in it. Used by the director's thread.
  */
 final class CleanupLimits {
     /** Bounds the changes of the metadata. */
     private static final long PAUSE_MS_PER_PARTITION = 10;
+
+    /** The next cut can need more records than the disks hold without uploads. */
+    private static final long UPLOAD_WAIT_MS_MAX = 3_600_000;
 
     private final Clusters clusters;
     private final EffectiveConfig config;
@@ -65,15 +69,13 @@ final class CleanupLimits {
     private List<Long> limits(
             ClusterImage image, TopicImage topic, List<Long> stored, Map<TopicIdPartition, Candidate> next) {
         CopyMark mark = StandbyMarks.of(image, topic.name());
-        boolean onlyDeletes = config.topicValues(image, topic.name())
-                .list(TopicConfig.CLEANUP_POLICY_CONFIG)
-                .equals(List.of(TopicConfig.CLEANUP_POLICY_DELETE));
+        boolean waitsForCut = waitsForCut(config.topicValues(image, topic.name()));
         List<Long> limits = new ArrayList<>();
         for (TopicPartition partition : Clusters.partitions(List.of(topic))) {
             var id = new TopicIdPartition(topic.id(), partition);
             Candidate candidate = candidates.get(id);
-            if (candidate != null && (onlyDeletes || saved.offset(partition, mark) >= candidate.end)) {
-                limits.add(onlyDeletes ? candidate.end : candidate.stable);
+            if (candidate != null && (!waitsForCut || saved.offset(partition, mark) >= candidate.end)) {
+                limits.add(waitsForCut ? candidate.stable : candidate.end);
             } else {
                 limits.add(limits.size() < stored.size() ? stored.get(limits.size()) : 0);
                 if (candidate != null) {
@@ -82,6 +84,12 @@ final class CleanupLimits {
             }
         }
         return limits;
+    }
+
+    private boolean waitsForCut(ConfigValues topic) {
+        boolean hasRecentCut = clusters.metadata.clock().millis() - saved.timeMs() < UPLOAD_WAIT_MS_MAX;
+        return !topic.list(TopicConfig.CLEANUP_POLICY_CONFIG).equals(List.of(TopicConfig.CLEANUP_POLICY_DELETE))
+                || (hasRecentCut && topic.bool(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG));
     }
 
     private Map<TopicIdPartition, Candidate> measure(List<TopicImage> topics) {

@@ -5,6 +5,7 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.TopicTiering;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
@@ -80,7 +81,8 @@ final class CopiedTopics {
                                         + (setting.startsWith(TopicConfig.CLEANUP_POLICY_CONFIG)
                                                 ? " The copy has only what that and the former policy share, so set the right one after a promotion."
                                                 : "")),
-                        Stream.of("The primary has deleted its first " + purged + " offsets.")
+                        Stream.of("The primary has deleted its first " + purged
+                                        + " offsets, by its retention or a purge.")
                                 .filter(_ -> purged > 0))
                 .collect(Collectors.joining(" "));
     }
@@ -154,8 +156,23 @@ final class CopiedTopics {
                         .map(topic -> withPresentRetention(image, PinnedDefaults.pinned(topic), nowMs))
                         .toList(),
                 found);
+        copies.forEach(topic -> stopIfOnlyTheCopyIsTiered(image, topic, found));
         exceptions = found;
         copyStarts(updates, following(image, primary), nowMs);
+    }
+
+    /** A copy stays tiered, because its bucket can have records that the primary has on its disks. A tiered topic cannot be compacted. */
+    private void stopIfOnlyTheCopyIsTiered(
+            ClusterImage image, TopicDefinition topic, Map<String, StandbyStatus.Topic> found) {
+        String policy = PinnedDefaults.pinned(topic).own().getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
+        if (policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)
+                && !TopicTiering.isTrue(topic.own(), TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)
+                && config.topicValues(image, topic.name()).bool(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)) {
+            stop(
+                    found,
+                    topic.name(),
+                    "The primary compacts it, which this tiered copy cannot. To copy the topic again, delete it here.");
+        }
     }
 
     private TopicDefinition withPresentRetention(ClusterImage image, TopicDefinition topic, long nowMs) {

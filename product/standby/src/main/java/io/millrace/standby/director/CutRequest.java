@@ -13,6 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.OperationNotAttemptedException;
 import org.jspecify.annotations.Nullable;
@@ -32,9 +34,10 @@ final class CutRequest {
 
     /**
      * @param topicIds those of this cluster's topics at the time, by name
+     * @param stable the primary's last stable offsets before the cut, which has the markers of all earlier records
      * @param timeMs the time of day of the request
      */
-    record Taken(TakeCutOperation.Cut cut, Map<String, Uuid> topicIds, long timeMs) {}
+    record Taken(TakeCutOperation.Cut cut, Map<String, Uuid> topicIds, Map<TopicPartition, Long> stable, long timeMs) {}
 
     CutRequest(Clusters clusters) {
         this.clusters = clusters;
@@ -71,7 +74,11 @@ final class CutRequest {
         Map<String, Uuid> topicIds = copies.stream().collect(Collectors.toMap(TopicImage::name, TopicImage::id));
         ClusterLogs source = clusters.primary();
         return CompletableFuture.supplyAsync(
-                () -> new Taken(source.admin().call(TakeCutOperation.TYPE, request), topicIds, timeMs),
+                () -> {
+                    Map<TopicPartition, Long> stable =
+                            Clusters.ends(source, Clusters.partitions(copies), IsolationLevel.READ_COMMITTED);
+                    return new Taken(source.admin().call(TakeCutOperation.TYPE, request), topicIds, stable, timeMs);
+                },
                 Thread.ofPlatform().daemon().name("standby-cut")::start);
     }
 

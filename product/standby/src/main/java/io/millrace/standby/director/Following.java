@@ -1,5 +1,6 @@
 package io.millrace.standby.director;
 
+import com.google.common.collect.Maps;
 import io.millrace.broker.restore.TakeCutOperation;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
@@ -59,6 +60,10 @@ final class Following {
     private Optional<Taken> pending = Optional.empty();
     private long metadataDueMs = steadyMs();
     private final Map<TopicPartition, Long> primaryEnds = new HashMap<>();
+
+    /** Those of the saved cut. A promotion aborts the transactions that are open in it, also if their records are old. */
+    private final Map<TopicPartition, Long> stableOffsets = new HashMap<>();
+
     private Map<TopicPartition, Long> ownEnds = Map.of();
     private Set<String> stopped = Set.of();
 
@@ -143,6 +148,7 @@ final class Following {
         List<TopicPartition> partitions = Clusters.partitions(copies);
         ownEnds = Clusters.ends(clusters.own(), partitions);
         primaryEnds.keySet().retainAll(Set.copyOf(partitions));
+        stableOffsets.keySet().retainAll(Set.copyOf(partitions));
         primaryEnds.putAll(Clusters.ends(clusters.primary(), partitions));
         stopped = Stream.concat(
                         clusters
@@ -187,6 +193,7 @@ final class Following {
             return Optional.empty();
         }
         saved.save(ends, awaited.timeMs());
+        stableOffsets.putAll(Maps.filterKeys(awaited.stable(), ends::containsKey));
         noteComplete(image, awaited.timeMs());
         groups = awaited.cut().groups().stream()
                 .filter(group -> !group.name().equals(SavedCut.GROUP))
@@ -257,13 +264,16 @@ final class Following {
         ClusterImage image = clusters.metadata.image();
         Map<String, StandbyStatus.Topic> rows = new TreeMap<>(topics.exceptions());
         Clusters.marked(image, CopyMark::isReadOnly)
-                .forEach(topic -> rows.putIfAbsent(topic.name(), row(topic, StandbyMarks.of(image, topic.name()))));
+                .forEach(topic -> rows.putIfAbsent(topic.name(), row(image, topic)));
         return List.copyOf(rows.values());
     }
 
-    private StandbyStatus.Topic row(TopicImage topic, CopyMark mark) {
+    private StandbyStatus.Topic row(ClusterImage image, TopicImage topic) {
+        CopyMark mark = StandbyMarks.of(image, topic.name());
         long lag = 0;
         long atRisk = 0;
+        boolean isRiskKnown = true;
+        boolean isUploadedBeyond = false;
         for (TopicPartition partition : Clusters.partitions(List.of(topic))) {
             Long end = primaryEnds.get(partition);
             if (end == null) {
@@ -273,9 +283,23 @@ final class Following {
             long complete = saved.offset(partition, mark);
             long own = ownEnds.getOrDefault(partition, complete);
             lag += Math.max(0, end - own);
-            atRisk += Math.max(0, Math.max(end, own) - complete);
+            atRisk += Math.max(0, Math.max(end, own) - Math.min(complete, stableOffsets.getOrDefault(partition, 0L)));
+            isRiskKnown &= complete == 0 || stableOffsets.containsKey(partition);
+            isUploadedBeyond |= saved.timeMs() != StandbyStatus.UNKNOWN
+                    && image.remote()
+                            .log(topic.id(), partition.partition())
+                            .filter(log -> log.endOffset() > complete)
+                            .isPresent();
         }
+        String problem = isUploadedBeyond
+                ? "Its latest records are in the bucket, where a forced promotion cannot remove them. Their transactions would be visible in part."
+                : "";
         return new StandbyStatus.Topic(
-                topic.name(), StandbyStatus.FOLLOWING, lag, atRisk, "", topics.heldBack(topic.name()));
+                topic.name(),
+                StandbyStatus.FOLLOWING,
+                lag,
+                isRiskKnown ? atRisk : StandbyStatus.UNKNOWN,
+                problem,
+                topics.heldBack(topic.name()));
     }
 }

@@ -1,5 +1,7 @@
 package io.millrace.standby.director;
 
+import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.GroupPositions;
 import io.millrace.migration.cluster.SnapshotReader;
@@ -8,11 +10,20 @@ import io.millrace.standby.operation.ReadFinishedJobsOperation.Queue;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Moves the groups of this cluster back before its logs are truncated. They would otherwise skip the records that get those offsets. */
 final class GroupRewind {
+    private static final Logger LOG = LoggerFactory.getLogger(GroupRewind.class);
+
+    /** Members can join again at once, and a promotion must not wait for them. */
+    private static final int ATTEMPTS = 5;
+
     private GroupRewind() {}
 
     /** @param limits the new ends of the partitions that are truncated */
@@ -44,6 +55,26 @@ final class GroupRewind {
                                         each -> new OffsetAndMetadata(limits.getOrDefault(each.getKey(), 0L))))))
                 .filter(group -> !group.offsets().isEmpty())
                 .toList();
-        clusters.newCopy(clusters.own()).overwriteGroups(ahead);
+        ClusterCopy copy = clusters.newCopy(clusters.own());
+        List<String> refused = copy.overwriteGroups(ahead);
+        for (int attempt = 0; attempt < ATTEMPTS && !refused.isEmpty(); attempt++) {
+            refused.forEach(group -> removeMembers(clusters, group));
+            refused = copy.overwriteGroups(ahead);
+        }
+        refused.forEach(group -> LOG.warn(
+                "The group {} has offsets behind the new end of its partitions, and may skip records. Stop its members, and run 'millrace group reset'",
+                group));
+    }
+
+    /** Only the offsets of a group without members can be set. They join again, and continue at those offsets. */
+    private static void removeMembers(Clusters clusters, String group) {
+        try {
+            AdminResponses.await(clusters.own()
+                    .admin()
+                    .removeMembersFromConsumerGroup(group, new RemoveMembersFromConsumerGroupOptions())
+                    .all());
+        } catch (KafkaException | IllegalArgumentException e) {
+            LOG.info("Cannot remove the members of the group {}: {}", group, e.getMessage());
+        }
     }
 }

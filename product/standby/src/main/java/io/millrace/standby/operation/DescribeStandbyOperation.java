@@ -71,7 +71,9 @@ public record DescribeStandbyOperation(Supplier<StandbyStatus> local) implements
         parts.stream()
                 .flatMap(part -> part.stoppedTopics().stream())
                 .forEach(stopped -> topics.merge(
-                        stopped.name(), stopped, (known, _) -> known.problem().isEmpty() ? stopped : known));
+                        stopped.name(),
+                        stopped,
+                        (known, _) -> known.state().equals(StandbyStatus.FOLLOWING) ? stopped : known));
         return directed.with(List.copyOf(topics.values()), directed.groupsBehind());
     }
 }

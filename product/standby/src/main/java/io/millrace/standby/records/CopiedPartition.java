@@ -23,10 +23,12 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -53,6 +55,7 @@ final class CopiedPartition {
     private final Partition partition;
     private final ReplicaId source;
     private final LongSupplier clusterCompleteMs;
+    private final PrimaryCompaction compaction;
     private volatile Optional<String> problem = Optional.empty();
     private volatile boolean hasEnded;
     private long retryNanos = System.nanoTime();
@@ -70,7 +73,8 @@ final class CopiedPartition {
     private long sourceStart;
 
     /** @param clusterCompleteMs the last stored time at which all copies were complete */
-    CopiedPartition(Partition partition, LongSupplier clusterCompleteMs) {
+    CopiedPartition(Partition partition, LongSupplier clusterCompleteMs, PrimaryCompaction compaction) {
+        this.compaction = compaction;
         this.clusterCompleteMs = clusterCompleteMs;
         this.partition = partition;
         this.source = new ReplicaId(
@@ -168,7 +172,11 @@ final class CopiedPartition {
                     RawBatches.split(
                             LeaderClient.records(data),
                             new PartitionRange(name(), position().replica().fetchOffset(), Long.MAX_VALUE, false)),
-                    data.highWatermark());
+                    data.highWatermark(),
+                    () -> compaction.tombstoneMs(primary, name().topic()));
+        } catch (RetriableException e) {
+            LOG.debug("Cannot ask the primary about {}", name(), e);
+            return Optional.empty();
         } catch (KafkaException | MigrationException e) {
             stop("It cannot be read from the primary: " + e.getMessage());
             return Optional.empty();
@@ -187,10 +195,15 @@ final class CopiedPartition {
         return true;
     }
 
-    private Optional<CompletableFuture<Errors>> append(List<ByteBuffer> fetched, long primaryEnd) {
+    /** @param tombstoneMs see {@link PrimaryCompaction} */
+    private Optional<CompletableFuture<Errors>> append(
+            List<ByteBuffer> fetched, long primaryEnd, Supplier<OptionalLong> tombstoneMs) {
         List<ByteBuffer> batches = fetched;
         if (unconfirmed.isPresent() && !fetched.isEmpty()) {
-            if (!LastBatch.matches(unconfirmed.get(), fetched.getFirst(), mayBeCompacted())) {
+            boolean matches = LastBatch.matches(unconfirmed.get(), fetched.getFirst(), mayBeCompacted())
+                    || (LastBatch.matches(unconfirmed.get(), fetched.getFirst(), true)
+                            && tombstoneMs.get().isPresent());
+            if (!matches) {
                 stop("The primary has another record at offset " + (end - 1) + ", so it has lost records." + ADVICE);
                 return Optional.empty();
             }
@@ -202,7 +215,7 @@ final class CopiedPartition {
         if (unconfirmed.isPresent()) {
             return Optional.of(NO_APPEND);
         }
-        if (mayHaveMissedTombstones(batches)) {
+        if (mayHaveMissedTombstones(batches, tombstoneMs)) {
             stop("The primary has compacted records behind offset " + end
                     + " before they were copied, so this copy may have keys that are deleted." + ADVICE);
             return Optional.empty();
@@ -238,18 +251,20 @@ final class CopiedPartition {
     }
 
     /** A tombstone stays for delete.retention.ms. A copy that was complete within that time, or whose last record is newer, has not missed one. */
-    private boolean mayHaveMissedTombstones(List<ByteBuffer> batches) {
-        if (!mayBeCompacted() || end == 0 || batches.isEmpty()) {
-            return false;
-        }
-        long nowMs = System.currentTimeMillis();
-        long marginMs = log().config().cleanup().compaction().deleteRetentionMs() / 2;
+    private boolean mayHaveMissedTombstones(List<ByteBuffer> batches, Supplier<OptionalLong> tombstoneMs) {
         long records = batches.stream()
                 .mapToLong(batch -> RecordBatchFormat.recordCount(batch, 0))
                 .sum();
-        return records < RawBatches.endOffset(batches.getLast()) - end
-                && nowMs - Math.max(completeMs, clusterCompleteMs.getAsLong()) >= marginMs
-                && OutdatedLog.hasOldEnd(log(), nowMs);
+        if (end == 0 || batches.isEmpty() || records >= RawBatches.endOffset(batches.getLast()) - end) {
+            return false;
+        }
+        OptionalLong ofPrimary = tombstoneMs.get();
+        long ownMs = log().config().cleanup().compaction().deleteRetentionMs();
+        long keptMs = Math.min(ownMs, ofPrimary.orElse(ownMs));
+        long nowMs = System.currentTimeMillis();
+        return (ofPrimary.isPresent() || mayBeCompacted())
+                && nowMs - Math.max(completeMs, clusterCompleteMs.getAsLong()) >= keptMs / 2
+                && OutdatedLog.hasOldEnd(log(), nowMs, keptMs);
     }
 
     /** The markers of open transactions may be among the deleted records, so these are aborted. */

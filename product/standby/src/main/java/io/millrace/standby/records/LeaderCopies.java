@@ -53,6 +53,8 @@ public final class LeaderCopies implements AutoCloseable {
     private final AtomicBoolean havePartitionsChanged = new AtomicBoolean(true);
     private final Map<Partition, CopiedPartition> partitions = new ConcurrentHashMap<>();
 
+    private final PrimaryCompaction compaction = new PrimaryCompaction();
+
     /** The partitions that no fetcher has. */
     private final Set<CopiedPartition> unassigned = ConcurrentHashMap.newKeySet();
 
@@ -131,7 +133,8 @@ public final class LeaderCopies implements AutoCloseable {
                 var copy = new CopiedPartition(
                         partition,
                         () -> CopyProgress.of(metadata.image(), link.primaryId())
-                                .completeMs());
+                                .completeMs(),
+                        compaction);
                 partitions.put(partition, copy);
                 unassigned.add(copy);
             }

@@ -256,6 +256,67 @@ class StandbyAbsenceIT {
                 .err();
     }
 
+    @Test
+    void judgesGapsByThePresentSettingsOfThePrimary() {
+        try (var primary = Region.single("absence-primary", Map.of("log.cleaner.backoff.ms", "200"));
+                var standby = Region.single("absence-standby");
+                var producer = primary.clients().producer()) {
+            List<String> topics = List.of("shorter", "compacted", "harmless");
+            for (String topic : topics) {
+                primary.millrace(
+                                "topic",
+                                "create",
+                                topic,
+                                "-p",
+                                "1",
+                                "-c",
+                                "segment.ms=100",
+                                "-c",
+                                "min.cleanable.dirty.ratio=0",
+                                "-c",
+                                "cleanup.policy=" + (topic.equals("shorter") ? "compact" : "delete"))
+                        .assertSucceeded();
+                assertThat(producer.send(new ProducerRecord<>(topic, "deleted", "value")))
+                        .succeedsWithin(Region.LIMIT);
+                assertThat(producer.send(
+                                new ProducerRecord<>(topic, topic.equals("harmless") ? "other" : "kept", "value")))
+                        .succeedsWithin(Region.LIMIT);
+            }
+            standby.follow(primary);
+            standby.awaitCut();
+
+            standby.kill();
+            for (String topic : topics) {
+                primary.millrace(
+                                "config",
+                                "set",
+                                "--topic",
+                                topic,
+                                "cleanup.policy=compact,delete",
+                                "delete.retention.ms=" + (topic.equals("harmless") ? "1d" : "100"))
+                        .assertSucceeded();
+                var _ = producer.send(new ProducerRecord<>(topic, "deleted", null));
+                Awaitility.await("a gap").atMost(Region.LIMIT).untilAsserted(() -> {
+                    assertThat(producer.send(new ProducerRecord<>(topic, "other", "value")))
+                            .succeedsWithin(Region.LIMIT);
+                    assertThat(primary.clients().readAll(topic, 1))
+                            .extracting(ConsumerRecord::offset)
+                            .doesNotContain(topic.equals("harmless") ? 1L : 2L);
+                });
+            }
+            assertThat(producer.send(new ProducerRecord<>("harmless", "last", "last")))
+                    .succeedsWithin(Region.LIMIT);
+            standby.startAgain();
+
+            standby.awaitStatus(
+                    "shorter: Partition 0: The primary has compacted",
+                    "compacted: Partition 0: The primary has compacted");
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .untilAsserted(() -> assertThat(standby.read("harmless")).endsWith("last"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"compact", "delete"})
     void compactedTopicStopsIfItHasMissedATombstone(String firstPolicy) {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.Producer;
@@ -61,10 +62,29 @@ class StandbyCleanupIT {
                             assertThat(standby.status().path("atRisk").asLong()).isGreaterThanOrEqualTo(39));
             awaitCompaction(standby, "own");
             primary.kill();
-            standby.millrace("standby", "promote", "--force").assertSucceeded();
+            var partition = new TopicPartition("table", 0);
+            try (var member = member(standby, "table")) {
+                member.commitSync(Map.of(partition, new OffsetAndMetadata(40)));
+                standby.millrace("standby", "promote", "--force").assertSucceeded();
+            }
 
+            assertThat(done(own.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())
+                            .values())
+                    .singleElement()
+                    .matches(committed -> committed.offset() <= 3);
             assertThat(standby.read("table")).startsWith("kept");
         }
+    }
+
+    /** Returns a member of the group billing that has its partitions. */
+    private static Consumer<String, String> member(Region region, String topic) {
+        var member = region.clients().consumer(Map.of("group.id", "billing", "enable.auto.commit", "false"));
+        member.subscribe(Set.of(topic));
+        Awaitility.await().atMost(Region.LIMIT).pollInSameThread().until(() -> {
+            member.poll(Duration.ofMillis(100));
+            return !member.assignment().isEmpty();
+        });
+        return member;
     }
 
     private static void commit(Producer<String, String> producer, String key, String value) {
@@ -115,10 +135,24 @@ class StandbyCleanupIT {
             standby.awaitCut();
 
             awaitCompaction(primary, standby, "table");
+            countsOpenTransactionsAsAtRisk(primary, standby);
             Awaitility.await()
                     .atMost(Region.LIMIT)
                     .until(() -> standby.read("expiring").isEmpty());
             assertThat(standby.read("lengthened")).containsExactly("old");
+        }
+    }
+
+    private static void countsOpenTransactionsAsAtRisk(Region primary, Region standby) {
+        try (var producer =
+                primary.clients().producer(Map.of("transactional.id", "open", "transaction.timeout.ms", 600_000))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            assertThat(producer.send(new ProducerRecord<>("table", "key", "open")))
+                    .succeedsWithin(Region.LIMIT);
+            standby.awaitCut();
+            assertThat(standby.status().path("atRisk").asLong()).isEqualTo(1);
+            producer.abortTransaction();
         }
     }
 
@@ -132,13 +166,7 @@ class StandbyCleanupIT {
             primary.write("orders", List.of("a", "b"));
             standby.follow(primary, "--topic", "orders");
             standby.awaitCut();
-            try (var member =
-                    standby.clients().consumer(Map.of("group.id", "billing", "enable.auto.commit", "false"))) {
-                member.subscribe(Set.of("orders"));
-                Awaitility.await().atMost(Region.LIMIT).pollInSameThread().until(() -> {
-                    member.poll(Duration.ofMillis(100));
-                    return !member.assignment().isEmpty();
-                });
+            try (var _ = member(standby, "orders")) {
                 done(admin.alterConsumerGroupOffsets("billing", Map.of(partition, new OffsetAndMetadata(2)))
                         .all());
 

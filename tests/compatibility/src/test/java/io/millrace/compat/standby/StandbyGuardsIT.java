@@ -52,7 +52,9 @@ class StandbyGuardsIT {
             primary.write("old", List.of("d"));
             standby.write("own", List.of("mine"));
             standby.follow(primary);
-            standby.awaitStatus("own: This cluster has a topic of this name", "and all that the stopped topics lack");
+            standby.awaitStatus(
+                    "own: This cluster has a topic of this name",
+                    "and all that the stopped topics have got since they stopped");
             Awaitility.await()
                     .atMost(Region.LIMIT)
                     .untilAsserted(
@@ -91,7 +93,7 @@ class StandbyGuardsIT {
                     .untilAsserted(() -> assertThat(standby.status().findValuesAsText("heldBack"))
                             .contains(
                                     "The primary has retention.ms=1.",
-                                    "The primary has deleted its first 3 offsets.",
+                                    "The primary has deleted its first 3 offsets, by its retention or a purge.",
                                     "The primary has deleted it."));
 
             standby.follow(primary, "--keep", "0s");

@@ -583,6 +583,29 @@ class ConnectCommandsTest {
         root.run("connector delete stuck");
     }
 
+    @Test
+    void countsTheLagOfASinkWithoutOffsetsUnlessItStartsAtTheEnd() throws Exception {
+        root.run("topic create skipped unread");
+        target("skipped");
+        target("unread");
+        produce("skipped", "a");
+        root.run("connector create "
+                + sink("skipped", "consumer.override.auto.offset.reset", "latest", "millrace.stall.ms", "1"));
+        produce("unread", "a");
+        root.run("connector create " + sink("unread"));
+        eventually(() -> assertThat(root.run("connector list")).containsPattern("unread +sink +running"));
+
+        root.run("connector stop unread");
+        eventually(() -> root.run("connector reset unread"));
+
+        eventually(() -> assertThat(root.run("connector list"))
+                .containsPattern("unread +sink +stopped +\\S+ +1\\b")
+                .containsPattern("skipped +sink +running"));
+        assertThat(root.run(ExitCode.FAILED, "group describe millrace-connect")).contains("millrace connector list");
+        root.run("connector delete skipped");
+        root.run("connector delete unread");
+    }
+
     /** Each worker has a task, so the leader also learns of the other one. */
     @Test
     void findsASourceThatRetriesOrCannotWrite() throws Exception {

@@ -17,6 +17,7 @@ import io.millrace.connect.relay.LocalApi;
 import io.millrace.connect.relay.RelayedRestClient;
 import io.millrace.connect.relay.WorkerCalls;
 import io.millrace.connect.relay.WorkerTopics;
+import io.millrace.connect.supervision.ClusterWatch;
 import io.millrace.connect.supervision.GroupObservations;
 import io.millrace.connect.supervision.RunMonitor;
 import io.millrace.connect.supervision.SourceMonitor;
@@ -35,6 +36,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
@@ -50,6 +52,7 @@ public final class RunningWorker implements AutoCloseable {
     private final Deque<AutoCloseable> parts = new ArrayDeque<>();
     private final String id;
     private final String group;
+    private final CompletableFuture<String> clusterReplaced = new CompletableFuture<>();
 
     /**
      * The services that a worker gets from the command that runs it.
@@ -92,6 +95,7 @@ public final class RunningWorker implements AutoCloseable {
             WorkerHost host)
             throws InterruptedException {
         var admin = add(new ClusterAdmin(connection));
+        var _ = add(new ClusterWatch(admin, config.kafkaClusterId())).replaced().thenAccept(clusterReplaced::complete);
         add(WorkerRegistry.install(new ClusterRegistry(admin)));
         var topics = add(new WorkerTopics(admin, connection));
         var calls = new WorkerCalls(topics);
@@ -176,10 +180,15 @@ public final class RunningWorker implements AutoCloseable {
         return group;
     }
 
-    /** Stops the tasks, and leaves the group. */
+    /** Completes with the reason when the worker has reached another cluster. Its process has to end then. */
+    public CompletableFuture<String> clusterReplaced() {
+        return clusterReplaced;
+    }
+
+    /** Stops the tasks, and leaves the group. It does nothing in another cluster, where the tasks would store their offsets and statuses. */
     @Override
     public void close() {
-        while (!parts.isEmpty()) {
+        while (!parts.isEmpty() && !clusterReplaced.isDone()) {
             Utils.closeQuietly(parts.pop(), "a part of the worker");
         }
     }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConsumerGroupDescription;
 import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -116,5 +117,17 @@ public abstract class AdminCommand extends ResultCommand {
     public static TopicDescription describeTopic(Admin admin, String topic) {
         return awaitTopic(
                 topic, admin.describeTopics(List.of(topic)).topicNameValues().get(topic));
+    }
+
+    /** Classic groups also serve other programs than consumers, for which the client throws an IllegalArgumentException. */
+    public static ConsumerGroupDescription describeConsumerGroup(Admin admin, String group) {
+        try {
+            return await(admin.describeConsumerGroups(List.of(group))
+                    .describedGroups()
+                    .get(group));
+        } catch (IllegalArgumentException e) {
+            throw CliException.failed(
+                    e.getMessage() + " For the workers of Kafka Connect, see 'millrace connector list'.", e);
+        }
     }
 }

@@ -149,7 +149,12 @@ public final class ConnectCommand extends CliCommand {
             out().println("Worker " + worker.id() + " has joined the group " + worker.group() + ". REST API: "
                     + settings.get("listeners"));
             out().flush();
+            var _ = worker.clusterReplaced().thenRun(stop::countDown);
             stop.await();
+            if (worker.clusterReplaced().isDone()) {
+                throw CliException.failed(worker.clusterReplaced().join()
+                        + " Start the worker again to run the connectors of that cluster.");
+            }
             exitCode = ExitCode.DONE;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -4,6 +4,7 @@ import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.broker.verdict.GroupFacts;
 import io.millrace.broker.verdict.GroupFacts.GroupMember;
+import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import java.util.HashSet;
 import java.util.List;
@@ -48,7 +49,7 @@ record ExaminedGroup(String id, GroupFacts facts) {
                             each.assignment().topicPartitions()));
             return new ExaminedGroup(id, new GroupFacts(type, group.groupState(), members.toList(), false));
         }
-        var group = await(admin.describeConsumerGroups(ids).describedGroups().get(id));
+        var group = AdminCommand.describeConsumerGroup(admin, id);
         var members = group.members().stream()
                 .map(each -> member(
                         each.consumerId(),

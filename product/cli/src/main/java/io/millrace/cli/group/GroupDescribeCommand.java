@@ -40,9 +40,7 @@ final class GroupDescribeCommand extends AdminCommand {
     protected void run(Admin admin) {
         ConsumerGroupDescription description;
         try {
-            description = await(admin.describeConsumerGroups(List.of(group))
-                    .describedGroups()
-                    .get(group));
+            description = describeConsumerGroup(admin, group);
         } catch (GroupIdNotFoundException e) {
             printShareGroup(admin);
             return;

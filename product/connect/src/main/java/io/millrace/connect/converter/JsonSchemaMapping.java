@@ -9,14 +9,19 @@ import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaText;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.errors.DataException;
@@ -36,6 +41,11 @@ final class JsonSchemaMapping {
     private static final int PARTS_MAX = 100_000;
 
     private final Map<String, JsonNode> imports = new HashMap<>();
+    private final Map<String, Set<String>> replacedByImport = new HashMap<>();
+
+    /** The references of the present file for which the imports have another version. That one may lack properties. */
+    private Set<String> replaced = Set.of();
+
     private final Set<JsonNode> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private final String draft;
     private int parts;
@@ -49,6 +59,7 @@ final class JsonSchemaMapping {
         var mapping = new JsonSchemaMapping(document.path("$schema").asText());
         for (SchemaText.Import each : text.imports()) {
             mapping.imports.put(each.name(), SchemaJson.read(JsonPayloadReader.EXACT, each.text()));
+            mapping.replacedByImport.put(each.name(), each.replaced());
         }
         return mapping.map(document, document, false);
     }
@@ -75,7 +86,7 @@ final class JsonSchemaMapping {
         if (part.has("$ref")) {
             schema = referenced(document, part.path("$ref").asText(), isOptional);
         } else if (part.has("allOf")) {
-            schema = map(document, part.path("allOf").path(0), isOptional);
+            schema = allOf(document, part, isOptional);
         } else if (!part.has("type") && (part.has("oneOf") || part.has("anyOf"))) {
             List<JsonNode> others = part.path(part.has("oneOf") ? "oneOf" : "anyOf")
                     .valueStream()
@@ -96,7 +107,7 @@ final class JsonSchemaMapping {
     /** Whether the Connect schema of the part's own properties, items or reference would lack something that its other keywords allow. */
     private static boolean describesMore(JsonNode part) {
         if (part.has("allOf") || part.has("$ref")) {
-            return part.path("allOf").size() + (part.has("$ref") ? 1 : 0) != 1
+            return (part.has("allOf") && part.has("$ref"))
                     || !ownKeywordsAddNothing(part, MissingNode.getInstance())
                     || !conditions(part).allMatch(each -> addsNothing(each, MissingNode.getInstance()));
         }
@@ -156,15 +167,70 @@ final class JsonSchemaMapping {
         JsonNode target = nameAndPointer[0].isEmpty()
                 ? document
                 : imports.getOrDefault(nameAndPointer[0], MissingNode.getInstance());
-        String pointer = nameAndPointer.length == 1 ? "" : nameAndPointer[1];
-        if (!pointer.isEmpty() && !pointer.startsWith("/")) {
+        String pointer = nameAndPointer.length == 1 ? "" : unescape(nameAndPointer[1]);
+        if ((!pointer.isEmpty() && !pointer.startsWith("/")) || replaced.contains(nameAndPointer[0])) {
             return JSON_TEXT;
         }
         JsonNode enclosing = target;
         for (int end = pointer.indexOf('/', 1); end > 0; end = pointer.indexOf('/', end + 1)) {
             enclosing = documentOf(target.at(pointer.substring(0, end)), enclosing);
         }
-        return map(enclosing, target.at(pointer), isOptional);
+        Set<String> outer = replaced;
+        replaced = replacedByImport.getOrDefault(nameAndPointer[0], outer);
+        Schema schema = map(enclosing, target.at(pointer), isOptional);
+        replaced = outer;
+        return schema;
+    }
+
+    private static String unescape(String fragment) {
+        try {
+            return URLDecoder.decode(fragment.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException notEscaped) {
+            return fragment;
+        }
+    }
+
+    /** Joins the properties of all branches, which is how OpenAPI inherits. One that they declare differently becomes text. */
+    private Schema allOf(JsonNode document, JsonNode part, boolean isOptional) {
+        List<JsonNode> branches = part.path("allOf")
+                .valueStream()
+                .filter(branch -> !isUntyped(branch) || !addsNothing(branch, MissingNode.getInstance()))
+                .toList();
+        if (branches.size() == 1) {
+            return map(document, branches.getFirst(), isOptional);
+        }
+        Map<String, Schema> fields = new LinkedHashMap<>();
+        List<String> required = new ArrayList<>();
+        boolean isObject = false;
+        boolean allowsNull = true;
+        for (JsonNode branch : branches) {
+            boolean hasOnlyProperties = isUntyped(branch)
+                    && !describesOthers(branch)
+                    && conditions(branch).findAny().isEmpty();
+            Schema schema =
+                    hasOnlyProperties ? struct(documentOf(branch, document), branch) : map(document, branch, false);
+            if (schema.type() != Schema.Type.STRUCT) {
+                return JSON_TEXT;
+            }
+            isObject |= !hasOnlyProperties;
+            allowsNull &= hasOnlyProperties || schema.isOptional();
+            for (Field field : schema.fields()) {
+                if (hasOnlyProperties && !branch.path("properties").has(field.name())) {
+                    required.add(field.name());
+                } else {
+                    fields.merge(field.name(), field.schema(), (one, other) -> one.equals(other) ? one : JSON_TEXT);
+                }
+            }
+        }
+        required.forEach(name -> fields.putIfAbsent(name, JSON_TEXT));
+        SchemaBuilder struct = SchemaBuilder.struct();
+        fields.forEach(struct::field);
+        return isObject ? SchemaAttributes.build(struct, attributes(part), isOptional || allowsNull) : JSON_TEXT;
+    }
+
+    private static boolean isUntyped(JsonNode part) {
+        return part.isObject()
+                && Stream.of("type", "$ref", "allOf", "oneOf", "anyOf").noneMatch(part::has);
     }
 
     private static List<String> types(JsonNode part) {

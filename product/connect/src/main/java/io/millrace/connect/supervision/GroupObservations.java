@@ -41,8 +41,11 @@ public final class GroupObservations {
         static final Progress UNKNOWN = new Progress(ConnectorReport.UNKNOWN, Map.of());
     }
 
-    /** @param topics those that the connector reads, if its settings name them. A group keeps the offsets of topics that it has read before */
-    record Reader(String group, Optional<Predicate<String>> topics) {}
+    /**
+     * @param topics those that the connector reads, if its settings name them. A group keeps the offsets of topics that it has read before
+     * @param startsAtEnd whether it skips the records of partitions in which it has no offset
+     */
+    record Reader(String group, Optional<Predicate<String>> topics, boolean startsAtEnd) {}
 
     public GroupObservations(ClusterAdmin admin, String workerGroup) {
         this.admin = admin;
@@ -103,6 +106,15 @@ public final class GroupObservations {
                 : Math.max(0, -sum(others, OffsetSpec.earliest()) + sum(others, OffsetSpec.latest()));
     }
 
+    /** A report also lacks the group while its coordinator loads. */
+    private boolean hasNoOffsets(String group, Predicate<String> isRead) {
+        return AdminResponses.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+                .keySet()
+                .stream()
+                .map(TopicPartition::topic)
+                .noneMatch(isRead);
+    }
+
     private long sum(List<TopicPartition> partitions, OffsetSpec spec) {
         return AdminResponses.await(
                         admin.listOffsets(partitions.stream().collect(Collectors.toMap(each -> each, _ -> spec)))
@@ -120,15 +132,21 @@ public final class GroupObservations {
                     ReportOperation.find(admin, ActivityQuery.Subject.LAG, reader.group(), LagRow.class).stream()
                             .flatMap(report -> report.rows().stream())
                             .filter(row -> reader.topics().orElse(_ -> true).test(row.topic()))
+                            .filter(row -> !(reader.startsAtEnd() && row.uncommitted()))
                             .toList();
             Predicate<String> isRead = reader.topics()
                     .orElseGet(() -> rows.stream().map(LagRow::topic).collect(Collectors.toSet())::contains);
-            boolean isKnown = !rows.isEmpty() && rows.stream().allMatch(row -> row.lag() >= 0);
+            boolean isKnown = rows.isEmpty()
+                    ? reader.topics().isPresent() && !reader.startsAtEnd() && hasNoOffsets(reader.group(), isRead)
+                    : rows.stream().allMatch(row -> row.lag() >= 0);
             return new Progress(
                     isKnown
                             ? rows.stream().mapToLong(LagRow::lag).sum()
                                     + neverCommitted(
-                                            topics.get().stream().filter(isRead).toList(), rows)
+                                            topics.get().stream()
+                                                    .filter(name -> !reader.startsAtEnd() && isRead.test(name))
+                                                    .toList(),
+                                            rows)
                             : ConnectorReport.UNKNOWN,
                     rows.stream()
                             .filter(row -> row.lag() > 0 || row.isLeftOut())

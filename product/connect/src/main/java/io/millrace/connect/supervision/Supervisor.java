@@ -153,7 +153,11 @@ public final class Supervisor implements AutoCloseable {
                 Connector connector = supervise(info, nowMs);
                 connectors.add(connector);
                 if (!connector.consumerGroup().isEmpty()) {
-                    reading.add(new GroupObservations.Reader(connector.consumerGroup(), topicsOf(connector.config())));
+                    reading.add(new GroupObservations.Reader(
+                            connector.consumerGroup(),
+                            topicsOf(connector.config()),
+                            consumerSetting(connector.config(), "auto.offset.reset", "")
+                                    .equals("latest")));
                 }
             }
         }
@@ -267,12 +271,14 @@ public final class Supervisor implements AutoCloseable {
     private String consumerGroup(String name, String type, Map<String, String> settings) {
         return switch (type) {
             case SubmittedQuery.TYPE -> settings.getOrDefault(SubmittedQuery.GROUP, "");
-            case "sink" ->
-                settings.getOrDefault(
-                        "consumer.override.group.id",
-                        Objects.toString(config.originals().get("consumer.group.id"), SinkUtils.consumerGroupId(name)));
+            case "sink" -> consumerSetting(settings, "group.id", SinkUtils.consumerGroupId(name));
             default -> "";
         };
+    }
+
+    private String consumerSetting(Map<String, String> settings, String key, String otherwise) {
+        return settings.getOrDefault(
+                "consumer.override." + key, Objects.toString(config.originals().get("consumer." + key), otherwise));
     }
 
     /** Empty for a query, whose settings name no topics. */

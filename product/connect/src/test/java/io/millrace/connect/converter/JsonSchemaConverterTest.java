@@ -114,6 +114,43 @@ class JsonSchemaConverterTest extends ConverterContract {
     }
 
     @Test
+    void joinsTheBranchesOfAnAllOf() throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, """
+                {"definitions": {"Pet[a b]": {"type": "object", "properties": {"id": {"allOf": [{"type": "integer"}, {"minimum": 0}]}, "both": {"type": "object", "properties": {"a": {}}}}}},
+                 "allOf": [{"$ref": "#/definitions/Pet%5Ba%20b%5D"}, {"required": ["id", "more"]}, {"description": "A dog"},
+                           {"properties": {"bark": {"type": "string"}, "both": {"type": "object", "properties": {"b": {}}}}}]}""");
+
+        var row = (Struct) read(framed(schema, """
+                {"id": 1, "bark": "w", "more": 2, "both": {"a": 1, "b": 2}}""")).value();
+
+        assertThat(row.get("id")).isEqualTo(1L);
+        assertThat(String.valueOf(plain(row))).isEqualTo("{id=1, both={\"a\":1,\"b\":2}, bark=w, more=2}");
+    }
+
+    @Test
+    void keepsAPartWhoseVersionANearerReferenceReplaces() throws IOException {
+        String address = "{\"type\": \"object\", \"additionalProperties\": false, \"properties\": {\"city\": {}%s}}";
+        String holder = "{\"type\": \"object\", \"properties\": {\"to\": {\"$ref\": \"a.json\"}%s}}";
+        registry.register("first", new SchemaSource(SchemaType.JSON, address.formatted("")), false);
+        registry.register("second", new SchemaSource(SchemaType.JSON, address.formatted(", \"country\": {}")), false);
+        registry.register(
+                "customer",
+                new SchemaSource(
+                        SchemaType.JSON, holder.formatted(""), List.of(new SchemaReference("a.json", "second", 1))),
+                false);
+        var schema = new SchemaSource(
+                SchemaType.JSON,
+                holder.formatted(", \"of\": {\"$ref\": \"c.json\"}"),
+                List.of(new SchemaReference("a.json", "first", 1), new SchemaReference("c.json", "customer", 1)));
+
+        var row = (Struct) read(framed(schema, """
+                {"to": {"city": "A"}, "of": {"to": {"city": "B", "country": "DE"}}}""")).value();
+
+        assertThat(row.getStruct("to").get("city")).isEqualTo("A");
+        assertThat(row.getStruct("of").getString("to")).contains("DE");
+    }
+
+    @Test
     void defaultOfNullReplacesThatOfTheReference() throws IOException {
         var schema = new SchemaSource(SchemaType.JSON, """
                 {"type": "object", "properties": {"size": {"anyOf": [{"$ref": "#/$defs/a"}, {"type": "null"}], "default": null}},

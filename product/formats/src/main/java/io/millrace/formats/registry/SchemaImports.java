@@ -8,8 +8,11 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.utils.Utils;
 
 /**
@@ -27,6 +30,7 @@ public final class SchemaImports {
     public static <E extends Exception> SchemaText resolve(SchemaSource source, Lookup<E> lookup)
             throws E, InvalidSchemaException {
         Map<String, SchemaSource> byName = new HashMap<>();
+        Set<SchemaReference> chosen = new HashSet<>();
         Deque<SchemaReference> waiting = new ArrayDeque<>(source.references());
         long bytes = 0;
         while (!waiting.isEmpty()) {
@@ -34,6 +38,7 @@ public final class SchemaImports {
             if (!byName.containsKey(reference.name())) {
                 SchemaSource imported = lookup.read(reference);
                 byName.put(reference.name(), imported);
+                chosen.add(reference);
                 bytes += Utils.utf8Length(imported.text());
                 if (byName.size() > SchemaLimits.IMPORTS_MAX || bytes > SchemaLimits.IMPORT_BYTES_MAX) {
                     throw new InvalidSchemaException("The direct and indirect references exceed the limit of "
@@ -43,16 +48,26 @@ public final class SchemaImports {
             }
         }
         List<SchemaText.Import> imports = new ArrayList<>();
-        moveInOrder(source, byName, imports);
+        moveInOrder(source, byName, chosen, imports);
         return new SchemaText(source.type(), source.text(), imports);
     }
 
-    private static void moveInOrder(SchemaSource source, Map<String, SchemaSource> from, List<SchemaText.Import> to) {
+    private static void moveInOrder(
+            SchemaSource source,
+            Map<String, SchemaSource> from,
+            Set<SchemaReference> chosen,
+            List<SchemaText.Import> to) {
         for (SchemaReference reference : source.references()) {
             SchemaSource imported = from.remove(reference.name());
             if (imported != null) {
-                moveInOrder(imported, from, to);
-                to.add(new SchemaText.Import(reference.name(), imported.text()));
+                moveInOrder(imported, from, chosen, to);
+                to.add(new SchemaText.Import(
+                        reference.name(),
+                        imported.text(),
+                        imported.references().stream()
+                                .filter(own -> !chosen.contains(own))
+                                .map(SchemaReference::name)
+                                .collect(Collectors.toSet())));
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.millrace.formats.schema;
 
 import java.util.List;
+import java.util.Set;
 
 /**
  * A schema with all that is needed to parse it.
@@ -23,6 +24,13 @@ public record SchemaText(SchemaType type, String text, List<Import> imports) {
                 + imports.stream().mapToLong(each -> each.text().length()).sum();
     }
 
-    /** @param name as in {@link SchemaReference} */
-    public record Import(String name, String text) {}
+    /**
+     * @param name as in {@link SchemaReference}
+     * @param replaced the names of its own references for which the imports have another version
+     */
+    public record Import(String name, String text, Set<String> replaced) {
+        public Import(String name, String text) {
+            this(name, text, Set.of());
+        }
+    }
 }

@@ -25,7 +25,7 @@ public record BrokerChecks(Diagnosis diagnosis, CheckedReports reports) {
     private static final Duration TREND_MIN = Duration.ofMinutes(10);
 
     private static final String MAKE_ROOM =
-            "Add space, or shorten the retention of large topics: 'millrace topic top --by size'.";
+            "Add space, or purge large topics or shorten their retention: 'millrace topic top --by size'.";
 
     /** @param fenced the brokers that another check has reported as down */
     void run(Set<Integer> fenced) {

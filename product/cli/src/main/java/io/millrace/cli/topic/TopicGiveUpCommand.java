@@ -51,7 +51,10 @@ final class TopicGiveUpCommand extends AdminCommand {
     @Mixin
     Confirmation.WithExecute confirmation = new Confirmation.WithExecute();
 
-    @Option(names = "--force", description = "Also if a replica that may be intact does not answer.")
+    @Option(
+            names = "--force",
+            description =
+                    "Also if a replica that may be intact does not answer. If it returns, it keeps its records at these offsets.")
     boolean force;
 
     @Override
@@ -98,7 +101,10 @@ final class TopicGiveUpCommand extends AdminCommand {
                 .map(row -> "\n  partition " + row.partition() + " on broker " + row.broker() + ": " + row.firstOffset()
                         + " to " + row.lastOffset())
                 .collect(Collectors.joining(
-                        "", "This gives up the records of topic " + topic + " at these offsets for good:", ""));
+                        "",
+                        "This gives up the records of topic " + topic
+                                + " at these offsets for good, unless a running replica has them:",
+                        ""));
     }
 
     private List<DamageRow> selected(ActivityReport<DamageRow> report) {
@@ -152,7 +158,10 @@ final class TopicGiveUpCommand extends AdminCommand {
                     + missing;
         }
         return (!confirmation.isDryRun()
-                        ? "Consumers continue behind these offsets."
+                        ? "Consumers continue behind these offsets, and get those of their records that a running replica had."
+                                + (force
+                                        ? " A replica that returns with the others keeps them, and shows them when it leads."
+                                        : "")
                         : "Nothing was changed. To lose the records at these offsets for good, add --execute.")
                 + missing;
     }

@@ -22,13 +22,19 @@ public final class ReplicaComparison {
     private final Map<Integer, BrokerRegistration> brokers;
     private final LogSummary own;
     private final List<FollowerLog> followers;
+    private final boolean isGivingUp;
 
-    /** @param reported the logs of this leader epoch. Those of brokers that have restarted since do not count */
+    /**
+     * @param reported the logs of this leader epoch. Those of brokers that have restarted since do not count
+     * @param isGivingUp whether an operator gives up lost offsets. A shorter log would assign them again
+     */
     public ReplicaComparison(
             PartitionImage partition,
             Map<Integer, BrokerRegistration> brokers,
             LogSummary own,
-            Collection<FollowerLog> reported) {
+            Collection<FollowerLog> reported,
+            boolean isGivingUp) {
+        this.isGivingUp = isGivingUp;
         this.partition = partition;
         this.brokers = brokers;
         this.own = own;
@@ -110,7 +116,7 @@ public final class ReplicaComparison {
         boolean isComplete = isEligible(follower.brokerId()) && !log.isShort();
         if (common >= log.end()) {
             // Damage after the end of a complete log is not committed, and no follower could fetch past it.
-            return isComplete && log.damagedEnd() == 0 && own.damagedEnd() > log.end();
+            return isComplete && !isGivingUp && log.damagedEnd() == 0 && own.damagedEnd() > log.end();
         }
         boolean isCommitted = log.committed() > common;
         if (!isCommitted && log.damagedEnd() > common) {

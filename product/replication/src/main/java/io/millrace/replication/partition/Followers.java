@@ -229,12 +229,12 @@ final class Followers {
                 continue;
             }
             long lagMaxNanos = check.lagMaxNanos().applyAsLong(replica);
-            boolean shouldBeInSync = follower.inSync()
-                    ? !follower.isLagging(logEndOffset, nowNanos, lagMaxNanos)
-                    : follower.isCaughtUpTo(requiredOffset, nowNanos, lagMaxNanos)
+            boolean mayBeInSync = follower.inSync()
+                    || (follower.isCaughtUpTo(requiredOffset, nowNanos, lagMaxNanos)
                             && follower.logStartOffset() >= logStartOffset
-                            && isActive(follower, check.brokers());
-            if (shouldBeInSync) {
+                            && isActive(follower, check.brokers()));
+            // One that is stuck at the high watermark would otherwise join and leave with each check.
+            if (mayBeInSync && !follower.isLagging(logEndOffset, nowNanos, lagMaxNanos)) {
                 next.add(new InSyncReplica(replica, follower.brokerEpoch()));
             }
         }

@@ -642,7 +642,8 @@ final class PartitionStateMachine {
         long startNanos = Objects.requireNonNullElse(comparison.startNanos, check.nowNanos());
         comparison.startNanos = startNanos;
         PartitionImage image = leaderAndEpoch.image();
-        var logs = new ReplicaComparison(image, check.brokers(), logSummary(), comparison.reports.values());
+        var logs = new ReplicaComparison(
+                image, check.brokers(), logSummary(), comparison.reports.values(), comparison.forced);
         confirmation.promise(logs.missingCommittedEnd());
         Verdict verdict = logs.decide(
                 comparison.forced || check.nowNanos() - startNanos >= check.timeoutNanos(),

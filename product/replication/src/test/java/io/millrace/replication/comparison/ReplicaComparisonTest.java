@@ -54,6 +54,10 @@ class ReplicaComparisonTest {
     }
 
     private ReplicaComparison of(LogSummary own) {
+        return of(own, false);
+    }
+
+    private ReplicaComparison of(LogSummary own, boolean isGivingUp) {
         var partition = new PartitionImage(
                 List.of(0, 1, 2),
                 List.of(0),
@@ -63,7 +67,7 @@ class ReplicaComparisonTest {
                 new Recovery(eligible, List.of(), false),
                 Reassignment.NONE,
                 List.of());
-        return new ReplicaComparison(partition, brokers, own, reported);
+        return new ReplicaComparison(partition, brokers, own, reported, isGivingUp);
     }
 
     private static Verdict waitFor(Integer... ids) {
@@ -147,6 +151,9 @@ class ReplicaComparisonTest {
         Verdict handover = report(1, log(45, 45));
 
         assertThat(of(damaged).decide(false, false)).isEqualTo(handover);
+        assertThat(of(damaged, true).decide(true, true))
+                .as("offsets that are given up stay")
+                .isEqualTo(LEAD);
     }
 
     @Test

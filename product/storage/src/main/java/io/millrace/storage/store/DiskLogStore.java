@@ -50,6 +50,7 @@ import org.apache.kafka.common.TopicIdPartition;
 
 /** A log store over one or more log directories. Connects the parts of the store, and runs their periodic work. */
 public final class DiskLogStore implements LogStore {
+    private static final long FULL_RETENTION_INTERVAL_MS = 5_000;
     private static final long TICK_MS = 1_000;
     private static final long CLEANER_TICK_MS = 500;
 
@@ -106,6 +107,7 @@ public final class DiskLogStore implements LogStore {
         workers.repeat(CLEANER_TICK_MS, store.cleaner::cleanIfDue);
         workers.repeat(config.checkpointIntervalMs(), store::checkpoint);
         workers.repeat(config.retentionCheckIntervalMs(), store::applyRetention);
+        workers.repeat(FULL_RETENTION_INTERVAL_MS, store::applyRetentionIfFull);
         return store;
     }
 
@@ -322,6 +324,13 @@ public final class DiskLogStore implements LogStore {
     /** Deletes what is past its retention, unless the last call is still at work. */
     public void applyRetention() {
         retention.run();
+    }
+
+    /** An operator who shortens a retention to free a full volume cannot wait for log.retention.check.interval.ms. */
+    private void applyRetentionIfFull() {
+        if (directories.all().stream().anyMatch(directory -> directory.volume().isShortOfSpace())) {
+            applyRetention();
+        }
     }
 
     /** Lets the cleaner look for logs to compact. */

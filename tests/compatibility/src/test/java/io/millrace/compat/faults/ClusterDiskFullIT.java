@@ -151,6 +151,34 @@ class ClusterDiskFullIT {
         }
     }
 
+    @Test
+    void shorterRetentionFreesAFullVolumeBeforeTheNextCheck() throws Exception {
+        MountedVolume.prerequisite();
+        try (var volume = MountedVolume.inMemory(64);
+                var cluster = StartedCluster.start(
+                        "full-retention",
+                        1,
+                        Map.of(
+                                "log.dirs",
+                                volume.path().resolve("data").toString(),
+                                "log.dir.reserve.bytes",
+                                "" + 16 * MB,
+                                "log.retention.check.interval.ms",
+                                "3600000"));
+                var producer = cluster.clients().producer(Map.of("retries", 0))) {
+            cluster.broker(0).expectFailures(MountedVolume.DISK_ERRORS);
+            Callable<?> write = () -> producer.send(new ProducerRecord<>(TOPIC, "x".repeat(900_000)))
+                    .get();
+            repeatUntilRejected(write);
+
+            cluster.broker(0)
+                    .millrace("config", "set", "--topic", TOPIC, "retention.ms=1")
+                    .assertSucceeded();
+
+            Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> volume.usableBytes() > 32 * MB);
+        }
+    }
+
     /** Ends at the latest when the volumes must be full. */
     private static void repeatUntilRejected(Callable<?> write) {
         assertThatExceptionOfType(ExecutionException.class).isThrownBy(() -> {

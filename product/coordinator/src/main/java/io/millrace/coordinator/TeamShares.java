@@ -58,6 +58,7 @@ public final class TeamShares {
         private long nextWarningMs = Long.MIN_VALUE;
         private long refusedMs;
         private String refusal = "";
+        private @Nullable TeamLimits refusedBy;
     }
 
     /** @param key the limit of the names in this budget */
@@ -135,7 +136,7 @@ public final class TeamShares {
                 team.wantedUntilMs = cluster.steadyMs().getAsLong() + WANTED_MS;
                 return Errors.COORDINATOR_LOAD_IN_PROGRESS;
             }
-            refused(team, limits.refusal(key, "it has " + (allowance.others() + present), remedy()));
+            refused(limits, limits.refusal(key, "it has " + (allowance.others() + present), remedy()));
             return Errors.POLICY_VIOLATION;
         }
     }
@@ -150,7 +151,7 @@ public final class TeamShares {
             return Errors.NONE;
         }
         refused(
-                team(limits),
+                limits,
                 limits.refusal(
                         TeamLimits.MEMORY_PERCENT,
                         "it has " + memoryPercent(limits) + " % of a broker's memory budget '"
@@ -166,10 +167,12 @@ public final class TeamShares {
     }
 
     /** Most responses of coordinators have no message, so the log and {@code doctor} have to tell the reason. */
-    private void refused(Team team, String message) {
+    private void refused(TeamLimits limits, String message) {
+        Team team = team(limits);
         long nowMs = cluster.steadyMs().getAsLong();
         synchronized (team) {
             team.refusal = message;
+            team.refusedBy = limits;
             team.refusedMs = nowMs;
             if (nowMs >= team.nextWarningMs) {
                 team.nextWarningMs = nowMs + WARNING_INTERVAL_MS;
@@ -178,10 +181,11 @@ public final class TeamShares {
         }
     }
 
+    /** Empty if the limits have changed since. */
     public Optional<Refusal> lastRefusal(TeamLimits limits) {
         Team team = team(limits);
         synchronized (team) {
-            return team.refusal.isEmpty()
+            return !limits.equals(team.refusedBy)
                     ? Optional.empty()
                     : Optional.of(new Refusal(team.refusal, cluster.steadyMs().getAsLong() - team.refusedMs));
         }

@@ -35,6 +35,11 @@ public abstract class TestPartitionLog implements PartitionLog {
     }
 
     @Override
+    public CompletableFuture<Void> roll() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
     public CompletableFuture<Void> raiseLostEnd(long offset) {
         throw new UnsupportedOperationException();
     }

@@ -61,6 +61,9 @@ public interface PartitionLog extends LogView {
     /** Ends {@link #lostEndOffset} durably, because the leader's log does not have these offsets either. */
     CompletableFuture<Void> forgetLostEnd();
 
+    /** Starts a new segment unless the active one is empty, so that its records can be compacted. */
+    CompletableFuture<Void> roll();
+
     /** Raises {@link #lostEndOffset} to an end that only another replica has shown. It is durable with {@link #skipLostEnd}. */
     CompletableFuture<Void> raiseLostEnd(long offset);
 

@@ -115,6 +115,12 @@ public record LocalTeamUse(
     private long bytesForLimit(Partition partition, Supplier<ToLongFunction<Partition>> fileSizes) {
         PartitionLog log = partition.logIfOpen();
         if (log != null) {
+            if (partition.settings().compacted()
+                    && log.end().position() > 0
+                    && limitedBytes.isFull(partition.id().topic())) {
+                // Only a further record would end the active segment, and none is taken until compaction has made room.
+                var _ = log.roll();
+            }
             return log.retainedBytes();
         }
         if (fileSizes.get().applyAsLong(partition) > 0) {

@@ -164,6 +164,7 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
             }
         }
         full = List.copyOf(nowFull);
+        storedBytes.full(nowFull.stream().map(Full::team).toList());
     }
 
     private static long sum(

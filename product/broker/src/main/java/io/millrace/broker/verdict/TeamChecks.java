@@ -13,7 +13,7 @@ final class TeamChecks {
 
     static String check(CheckedReports reports, TeamsReport report) {
         Diagnosis diagnosis = reports.diagnosis();
-        holders(diagnosis, report.holders());
+        holders(diagnosis, report);
         if (report.teams().isEmpty()) {
             return "";
         }
@@ -45,9 +45,9 @@ final class TeamChecks {
     }
 
     /** Each broker has its own budgets, and the same names fill them all. */
-    private static void holders(Diagnosis diagnosis, List<TeamsReport.Holder> holders) {
+    private static void holders(Diagnosis diagnosis, TeamsReport report) {
         Set<List<String>> named = new HashSet<>();
-        for (TeamsReport.Holder holder : holders) {
+        for (TeamsReport.Holder holder : report.holders()) {
             if (named.add(List.of(holder.budget(), holder.prefix()))) {
                 boolean isMetadata = holder.budget().equals(StateKind.METADATA.label());
                 diagnosis.warning(
@@ -56,7 +56,14 @@ final class TeamChecks {
                                 + " % of " + (isMetadata ? "the partitions" : "the use")
                                 + " belong to names that start with '"
                                 + holder.prefix() + "'. Their number is " + holder.names() + '.',
-                        "Remove those that are unused, and limit them with 'millrace quota set --prefix'.");
+                        report.teams().stream()
+                                .map(TeamsReport.Team::prefix)
+                                .filter(holder.prefix()::startsWith)
+                                .findFirst()
+                                .map(prefix -> "Remove those that are unused, or lower the limits of the prefix '"
+                                        + prefix + "'.")
+                                .orElse(
+                                        "Remove those that are unused, and limit them with 'millrace quota set --prefix'."));
             }
         }
     }

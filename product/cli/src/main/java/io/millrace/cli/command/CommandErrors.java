@@ -48,8 +48,8 @@ public final class CommandErrors {
                         ExitCode.FAILED,
                         e,
                         "Authentication failed: " + message.replaceFirst("^Authentication failed: ", "")
-                                + ". Put the login into a properties file for Kafka's Java clients, and name the file"
-                                + " with --client-config. For single sign-on, use 'millrace login'.");
+                                + ". With single sign-on, run 'millrace login'. Any other login belongs in a properties file"
+                                + " for Kafka's Java clients, which you name with --client-config.");
             case AuthorizationException e -> failure(ExitCode.FAILED, e, "Not authorized: " + message + '.');
             case UnsupportedVersionException e ->
                 failure(ExitCode.FAILED, e, "The broker does not support this request: " + message + '.');

@@ -142,10 +142,20 @@ class UserPlanTest {
         assertThat(cluster.plan("userGroups: {platform: [other]}", false).problems())
                 .singleElement()
                 .asString()
-                .contains("no longer be a super user");
+                .contains("would lose the access of the group");
         assertThat(cluster.plan("userGroups: {platform: [other], next: [root]}", false)
                         .problems())
                 .isEmpty();
+    }
+
+    @Test
+    void doesNotLeaveAGroupThatGivesItAccess() {
+        ModelCluster shared = ModelCluster.of(
+                "{userGroups: {platform: [ops]}, acls: [{principal: 'Group:platform', role: owner, prefix: z.}]}");
+        shared.logins = new Logins(Optional.of("ops"), Set.of(), Optional.empty());
+
+        assertThat(shared.plan("userGroups: {platform: [web]}", false).problems())
+                .hasSize(1);
     }
 
     @Test

@@ -29,7 +29,7 @@ const OFFERED = {
   connectors: () => mayOnCluster('DESCRIBE'),
   clients: () => mayOnCluster('DESCRIBE'),
   changes: () => mayOnCluster('DESCRIBE', 'DESCRIBE_CONFIGS'),
-  access: () => mayOnCluster('DESCRIBE') || mayOnCluster('DESCRIBE_CONFIGS'),
+  access: () => mayOnCluster('DESCRIBE') || mayOnCluster('DESCRIBE_CONFIGS') || mayOnSomeTopic('DELETE'), // an owner sees its limits
 };
 const main = document.getElementsByTagName('main')[0];
 const menu = [...document.querySelectorAll('nav a[data-page]')];

@@ -50,14 +50,32 @@ public record TeamRanges(EffectiveConfig effective) {
         boolean followsReplicas = setting.equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
                 && !settings.containsKey(setting)
                 && effective.usesMinInSyncDefault(image);
-        boolean deletes = values.list(TopicConfig.CLEANUP_POLICY_CONFIG).contains(TopicConfig.CLEANUP_POLICY_DELETE);
-        if (setting.equals(TeamLimits.REPLICATION_FACTOR) || followsReplicas || (isRetention && !deletes)) {
+        List<String> policy = values.list(TopicConfig.CLEANUP_POLICY_CONFIG);
+        if (setting.equals(TeamLimits.REPLICATION_FACTOR) || followsReplicas) {
             return Optional.empty();
+        }
+        if (isRetention && !policy.contains(TopicConfig.CLEANUP_POLICY_DELETE)) {
+            return team.violated(setting, Long.MAX_VALUE)
+                    .filter(_ -> policy.isEmpty())
+                    .map(key -> team.refusal(
+                            key,
+                            "the topic " + topic + " would keep its records for ever",
+                            "Give it a cleanup.policy"));
         }
         long given = number(values, setting);
         if (setting.equals(TopicConfig.SEGMENT_BYTES_CONFIG)
                 && team.violated(setting, given).isEmpty()) {
             return smallerSegments(team, topic, values);
+        }
+        if (setting.equals(TopicConfig.SEGMENT_MS_CONFIG)
+                && policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT)
+                && team.violated(setting, given).isEmpty()) {
+            long lagMs = number(values, TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG);
+            return team.violated(setting, Math.min(given, lagMs))
+                    .map(key -> team.refusal(
+                            key,
+                            "the segments of the topic " + topic + " would end after " + lagMs + " ms",
+                            "Raise its max.compaction.lag.ms"));
         }
         long value = isRetention && given == AS_RETENTION && setting.startsWith(LOCAL)
                 ? number(values, setting.substring(LOCAL.length()))

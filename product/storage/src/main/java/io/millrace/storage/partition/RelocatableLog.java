@@ -280,6 +280,13 @@ public final class RelocatableLog implements PartitionLog {
     }
 
     @Override
+    public CompletableFuture<Void> roll() {
+        return whenResumed(log -> log.runWithWriter(
+                        writer -> writer.rollBehind(log.state().end().segmentBaseOffset()))
+                .thenRun(() -> {}));
+    }
+
+    @Override
     public CompletableFuture<Void> raiseLostEnd(long offset) {
         return whenResumed(log -> log.raiseLostEnd(offset));
     }

@@ -110,6 +110,28 @@ class TeamLimitsIT {
         }
     }
 
+    @Test
+    void compactionEndsTheRefusalsOfAFullTeam() {
+        try (var broker = StartedBroker.start(SMALL_HEAP, "teams-compacted", Map.of("log.cleaner.backoff.ms", "200"));
+                var team = new TeamClients(new JavaClients(broker.bootstrap()));
+                var producer = team.clients().producer()) {
+            team.topic(new NewTopic("a.table", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")));
+            for (int i = 0; i < 10; i++) {
+                assertThat(producer.send(new ProducerRecord<>("a.table", "key", LONG)))
+                        .succeedsWithin(JavaClients.LIMIT);
+            }
+
+            team.limit("a.", Map.of("stored.bytes", 100_000));
+
+            await().untilAsserted(() ->
+                    assertThat(team.clients().readAll("a.table", 1)).hasSize(1));
+            await().ignoreException(ExecutionException.class)
+                    .until(() -> producer.send(new ProducerRecord<>("a.table", "key", "again"))
+                            .get()
+                            .hasOffset());
+        }
+    }
+
     /** With a half for each, the two would leave nothing. */
     private static void secondTeamFillsItsShare(TeamClients team) {
         team.limit("c.", Map.of("groups", 1_000, "transactional.ids", 1_000));
@@ -134,6 +156,15 @@ class TeamLimitsIT {
         assertThatThrownBy(() -> team.topic(new NewTopic("a.new", 1, (short) 1).configs(Map.of("retention.ms", "-1"))))
                 .isInstanceOf(PolicyViolationException.class)
                 .hasMessageContaining("retention.ms=-1, which is unlimited");
+        team.limit("s.", Map.of("max.retention.ms", 1_000_000_000, "min.segment.ms", 60_000));
+        Map.of(
+                        "for ever",
+                        Map.of("cleanup.policy", ""),
+                        "would end after 1 ms",
+                        Map.of("cleanup.policy", "compact", "max.compaction.lag.ms", "1"))
+                .forEach((reason, settings) -> assertThatThrownBy(
+                                () -> team.topic(new NewTopic("s.new", 1, (short) 1).configs(settings)))
+                        .hasMessageContaining(reason));
         team.set(ConfigResource.Type.TOPIC, "a.older", "cleanup.policy", "compact");
         assertThatThrownBy(() -> team.set(ConfigResource.Type.TOPIC, "a.older", "cleanup.policy", "delete"))
                 .isInstanceOf(PolicyViolationException.class);

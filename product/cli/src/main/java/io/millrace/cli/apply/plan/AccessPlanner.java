@@ -143,8 +143,8 @@ record AccessPlanner(PlanDraft draft) {
                 draft.problem(
                         id,
                         "This command logs in as " + user
-                                + ", who would no longer be a super user, so it could not finish."
-                                + " Keep that member, or log in as another super user.");
+                                + ", who would lose the access of the group, so it might not finish."
+                                + " Keep that member, log in as another user, or use 'millrace user groups'.");
             } else if (!wanted.contains(user)) {
                 draft.add(
                         Change.Action.ALTER,
@@ -159,7 +159,11 @@ record AccessPlanner(PlanDraft draft) {
     private boolean endsOwnAccess(String group, String user) {
         ClusterTraits.Logins logins = draft.cluster.logins();
         return logins.own().equals(Optional.of(user))
-                && logins.superUsers().contains("Group:" + group)
+                && (logins.superUsers().contains("Group:" + group)
+                        || draft.present.acls().stream()
+                                .anyMatch(acl -> !denies(acl)
+                                        && UserGroups.name(acl.entry().principal())
+                                                .equals(Optional.of(group))))
                 && !draft.staysSuperUser(user);
     }
 

@@ -590,7 +590,14 @@ class ConnectCommandsTest {
         target("unread");
         produce("skipped", "a");
         root.run("connector create "
-                + sink("skipped", "consumer.override.auto.offset.reset", "latest", "millrace.stall.ms", "1"));
+                + sink(
+                        "skipped",
+                        "consumer.override.auto.offset.reset",
+                        "latest",
+                        "commits",
+                        "false",
+                        "millrace.stall.ms",
+                        "1"));
         produce("unread", "a");
         root.run("connector create " + sink("unread"));
         eventually(() -> assertThat(root.run("connector list")).containsPattern("unread +sink +running"));
@@ -602,6 +609,8 @@ class ConnectCommandsTest {
                 .containsPattern("unread +sink +stopped +\\S+ +1\\b")
                 .containsPattern("skipped +sink +running"));
         assertThat(root.run(ExitCode.FAILED, "group describe millrace-connect")).contains("millrace connector list");
+        produce("skipped", "b");
+        eventually(() -> assertThat(root.run("connector list")).containsPattern("skipped +sink +stalled"));
         root.run("connector delete skipped");
         root.run("connector delete unread");
     }

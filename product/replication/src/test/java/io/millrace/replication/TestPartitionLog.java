@@ -35,7 +35,7 @@ public abstract class TestPartitionLog implements PartitionLog {
     }
 
     @Override
-    public CompletableFuture<Void> roll() {
+    public CompletableFuture<Void> requestCompaction() {
         throw new UnsupportedOperationException();
     }
 

@@ -61,8 +61,8 @@ public interface PartitionLog extends LogView {
     /** Ends {@link #lostEndOffset} durably, because the leader's log does not have these offsets either. */
     CompletableFuture<Void> forgetLostEnd();
 
-    /** Starts a new segment unless the active one is empty, so that its records can be compacted. */
-    CompletableFuture<Void> roll();
+    /** Ends the active segment, and lets the cleaner compact all present records whatever their dirty ratio. It is cheap if that was done. */
+    CompletableFuture<Void> requestCompaction();
 
     /** Raises {@link #lostEndOffset} to an end that only another replica has shown. It is durable with {@link #skipLostEnd}. */
     CompletableFuture<Void> raiseLostEnd(long offset);

@@ -116,10 +116,9 @@ public record LocalTeamUse(
         PartitionLog log = partition.logIfOpen();
         if (log != null) {
             if (partition.settings().compacted()
-                    && log.end().position() > 0
                     && limitedBytes.isFull(partition.id().topic())) {
-                // Only a further record would end the active segment, and none is taken until compaction has made room.
-                var _ = log.roll();
+                // Compaction is usually due only after further records, which a full team cannot write.
+                var _ = log.requestCompaction();
             }
             return log.retainedBytes();
         }

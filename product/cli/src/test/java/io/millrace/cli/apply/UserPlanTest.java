@@ -142,20 +142,29 @@ class UserPlanTest {
         assertThat(cluster.plan("userGroups: {platform: [other]}", false).problems())
                 .singleElement()
                 .asString()
-                .contains("would lose the access of the group");
+                .contains("would lose Alter on the cluster");
         assertThat(cluster.plan("userGroups: {platform: [other], next: [root]}", false)
                         .problems())
                 .isEmpty();
     }
 
     @Test
-    void doesNotLeaveAGroupThatGivesItAccess() {
-        ModelCluster shared = ModelCluster.of(
-                "{userGroups: {platform: [ops]}, acls: [{principal: 'Group:platform', role: owner, prefix: z.}]}");
+    void keepsItsOwnPermissionToChangeAccess() {
+        ModelCluster shared = ModelCluster.of("""
+                userGroups: {platform: [ops], oncall: [ops]}
+                acls:
+                  - {principal: "Group:platform", cluster: true, operations: alter}
+                  - {principal: "Group:oncall", topic: alerts, operations: read}
+                """);
         shared.logins = new Logins(Optional.of("ops"), Set.of(), Optional.empty());
 
         assertThat(shared.plan("userGroups: {platform: [web]}", false).problems())
                 .hasSize(1);
+        assertThat(shared.plan("{prefixes: '*', acls: []}", true).problems())
+                .singleElement()
+                .asString()
+                .contains("would lose Alter");
+        assertThat(shared.plan("userGroups: {oncall: [web]}", false).problems()).isEmpty();
     }
 
     @Test

@@ -11,7 +11,6 @@ import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaText;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -37,8 +36,10 @@ final class JsonSchemaMapping {
     private static final List<String> OPENING =
             List.of("additionalProperties", "unevaluatedProperties", "patternProperties", "discriminator");
 
-    /** References can multiply the size of a schema. */
+    /** References can multiply the size of a schema. The deeper parts of a larger one become text. */
     private static final int PARTS_MAX = 100_000;
+
+    private static final int SHORTENED_DEPTH = 8;
 
     private final Map<String, JsonNode> imports = new HashMap<>();
     private final Map<String, Set<String>> replacedByImport = new HashMap<>();
@@ -49,6 +50,7 @@ final class JsonSchemaMapping {
     private final Set<JsonNode> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private final String draft;
     private int parts;
+    private int depthMax = Integer.MAX_VALUE;
 
     private JsonSchemaMapping(String draft) {
         this.draft = draft;
@@ -61,7 +63,13 @@ final class JsonSchemaMapping {
             mapping.imports.put(each.name(), SchemaJson.read(JsonPayloadReader.EXACT, each.text()));
             mapping.replacedByImport.put(each.name(), each.replaced());
         }
-        return mapping.map(document, document, false);
+        Schema schema = mapping.map(document, document, false);
+        for (int depth = SHORTENED_DEPTH; mapping.parts > PARTS_MAX; depth /= 2) {
+            mapping.parts = 0;
+            mapping.depthMax = depth;
+            schema = depth == 0 ? JSON_TEXT : mapping.map(document, document, false);
+        }
+        return schema;
     }
 
     /** A part with an id of its own is the document of the references within it. Up to draft 7, an id beside a reference is ignored. */
@@ -74,11 +82,11 @@ final class JsonSchemaMapping {
 
     private Schema map(JsonNode outer, JsonNode part, boolean mayBeAbsent) {
         JsonNode document = documentOf(part, outer);
-        if (++parts > PARTS_MAX) {
-            throw new DataException(
-                    "its schema has over " + PARTS_MAX + " parts with its references. Use ByteArrayConverter");
-        }
-        if (!part.isObject() || describesMore(part) || !open.add(part)) {
+        if (++parts > PARTS_MAX
+                || open.size() > depthMax
+                || !part.isObject()
+                || describesMore(part)
+                || !open.add(part)) {
             return JSON_TEXT;
         }
         boolean isOptional = mayBeAbsent || part.path("nullable").asBoolean(); // a keyword of OpenAPI
@@ -106,14 +114,20 @@ final class JsonSchemaMapping {
 
     /** Whether the Connect schema of the part's own properties, items or reference would lack something that its other keywords allow. */
     private static boolean describesMore(JsonNode part) {
-        if (part.has("allOf") || part.has("$ref")) {
-            return (part.has("allOf") && part.has("$ref"))
-                    || !ownKeywordsAddNothing(part, MissingNode.getInstance())
+        if (part.has("allOf") || hasDynamicReference(part)) {
+            return part.has("$ref") || hasDynamicReference(part);
+        }
+        if (part.has("$ref")) {
+            return !ownKeywordsAddNothing(part, MissingNode.getInstance())
                     || !conditions(part).allMatch(each -> addsNothing(each, MissingNode.getInstance()));
         }
         JsonNode declared = part.path("properties");
         return (part.has("items") || !declared.isEmpty())
                 && (describesOthers(part) || !conditions(part).allMatch(each -> addsNothing(each, declared)));
+    }
+
+    private static boolean hasDynamicReference(JsonNode part) {
+        return part.has("$dynamicRef") || part.has("$recursiveRef");
     }
 
     private static boolean describesOthers(JsonNode part) {
@@ -131,6 +145,7 @@ final class JsonSchemaMapping {
     /** Whether a schema at most restricts the values of the declared properties. */
     private static boolean addsNothing(JsonNode part, JsonNode declared) {
         return !part.has("$ref")
+                && !hasDynamicReference(part)
                 && ownKeywordsAddNothing(part, declared)
                 && Stream.concat(part.path("allOf").valueStream(), conditions(part))
                         .allMatch(each -> addsNothing(each, declared));
@@ -190,47 +205,67 @@ final class JsonSchemaMapping {
         }
     }
 
-    /** Joins the properties of all branches, which is how OpenAPI inherits. One that they declare differently becomes text. */
+    /** Joins the properties of all branches and of the part itself, which is how OpenAPI inherits. */
     private Schema allOf(JsonNode document, JsonNode part, boolean isOptional) {
-        List<JsonNode> branches = part.path("allOf")
-                .valueStream()
-                .filter(branch -> !isUntyped(branch) || !addsNothing(branch, MissingNode.getInstance()))
+        ObjectNode own = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) part);
+        own.remove(List.of("allOf", "$id", "id"));
+        List<JsonNode> branches = Stream.concat(
+                        part.path("allOf")
+                                .valueStream()
+                                .filter(branch -> !isPlain(branch) || !addsNothing(branch, MissingNode.getInstance())),
+                        Stream.of(own).filter(_ -> !addsNothing(own, MissingNode.getInstance())))
                 .toList();
-        if (branches.size() == 1) {
+        if (branches.size() == 1 && !isPlain(branches.getFirst())) {
             return map(document, branches.getFirst(), isOptional);
         }
         Map<String, Schema> fields = new LinkedHashMap<>();
-        List<String> required = new ArrayList<>();
-        boolean isObject = false;
-        boolean allowsNull = true;
+        Map<String, Schema> onlyRestricted = new LinkedHashMap<>();
+        boolean isObject = isObject(part) || part.path("allOf").valueStream().anyMatch(JsonSchemaMapping::isObject);
         for (JsonNode branch : branches) {
-            boolean hasOnlyProperties = isUntyped(branch)
-                    && !describesOthers(branch)
-                    && conditions(branch).findAny().isEmpty();
             Schema schema =
-                    hasOnlyProperties ? struct(documentOf(branch, document), branch) : map(document, branch, false);
+                    isPlain(branch) ? struct(documentOf(branch, document), branch) : map(document, branch, false);
             if (schema.type() != Schema.Type.STRUCT) {
                 return JSON_TEXT;
             }
-            isObject |= !hasOnlyProperties;
-            allowsNull &= hasOnlyProperties || schema.isOptional();
+            isObject |= !isPlain(branch) && !schema.isOptional();
             for (Field field : schema.fields()) {
-                if (hasOnlyProperties && !branch.path("properties").has(field.name())) {
-                    required.add(field.name());
+                JsonNode property = branch.path("properties").path(field.name());
+                if (isPlain(branch) && !property.has("type") && addsNothing(property, MissingNode.getInstance())) {
+                    onlyRestricted.putIfAbsent(field.name(), field.schema());
                 } else {
-                    fields.merge(field.name(), field.schema(), (one, other) -> one.equals(other) ? one : JSON_TEXT);
+                    fields.merge(field.name(), field.schema(), JsonSchemaMapping::forBoth);
                 }
             }
         }
-        required.forEach(name -> fields.putIfAbsent(name, JSON_TEXT));
+        onlyRestricted.forEach(fields::putIfAbsent);
+        if (fields.isEmpty() || !(isObject || branches.stream().anyMatch(branch -> !isPlain(branch)))) {
+            return JSON_TEXT;
+        }
         SchemaBuilder struct = SchemaBuilder.struct();
         fields.forEach(struct::field);
-        return isObject ? SchemaAttributes.build(struct, attributes(part), isOptional || allowsNull) : JSON_TEXT;
+        return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
     }
 
-    private static boolean isUntyped(JsonNode part) {
-        return part.isObject()
-                && Stream.of("type", "$ref", "allOf", "oneOf", "anyOf").noneMatch(part::has);
+    private static Schema forBoth(Schema one, Schema other) {
+        boolean isSimple = one.type().isPrimitive() && one.type() != Schema.Type.BYTES;
+        if (!one.equals(other) && !(isSimple && one.type() == other.type())) {
+            return JSON_TEXT;
+        }
+        return one.isOptional() && !other.isOptional() ? other : one;
+    }
+
+    private static boolean isObject(JsonNode part) {
+        return types(part).equals(List.of("object"));
+    }
+
+    /** Whether a branch says no more about the properties of an object than its keywords properties and required do. */
+    private static boolean isPlain(JsonNode branch) {
+        return branch.isObject()
+                && (!branch.has("type") || isObject(branch))
+                && Stream.of("$ref", "allOf").noneMatch(branch::has)
+                && !hasDynamicReference(branch)
+                && !describesOthers(branch)
+                && conditions(branch).findAny().isEmpty();
     }
 
     private static List<String> types(JsonNode part) {

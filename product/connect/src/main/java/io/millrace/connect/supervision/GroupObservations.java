@@ -1,12 +1,15 @@
 package io.millrace.connect.supervision;
 
 import com.google.common.base.Suppliers;
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import io.millrace.broker.activity.ActivityQuery;
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.ReportOperation;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.connector.ConnectorReport;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,6 +36,10 @@ public final class GroupObservations {
     private final String workerGroup;
     private final Map<String, Progress> progress = new ConcurrentHashMap<>();
 
+    /** The ends of assigned partitions without an offset, when they were first seen. */
+    private final Cache<List<?>, Long> firstEnds =
+            CacheBuilder.newBuilder().expireAfterAccess(Duration.ofSeconds(30)).build();
+
     /** Empty if they are not known. */
     private volatile Set<String> workers = Set.of();
 
@@ -43,9 +50,9 @@ public final class GroupObservations {
 
     /**
      * @param topics those that the connector reads, if its settings name them. A group keeps the offsets of topics that it has read before
-     * @param startsAtEnd whether it skips the records of partitions in which it has no offset
+     * @param skipsEarlier whether it may skip the records that a partition has when it first gets it
      */
-    record Reader(String group, Optional<Predicate<String>> topics, boolean startsAtEnd) {}
+    record Reader(String group, Optional<Predicate<String>> topics, boolean skipsEarlier) {}
 
     public GroupObservations(ClusterAdmin admin, String workerGroup) {
         this.admin = admin;
@@ -106,6 +113,11 @@ public final class GroupObservations {
                 : Math.max(0, -sum(others, OffsetSpec.earliest()) + sum(others, OffsetSpec.latest()));
     }
 
+    private boolean hasGrown(LagRow row) {
+        List<?> key = List.of(row.group(), row.topic(), row.partition());
+        return row.endOffset() >= 0 && row.endOffset() > firstEnds.asMap().computeIfAbsent(key, _ -> row.endOffset());
+    }
+
     /** A report also lacks the group while its coordinator loads. */
     private boolean hasNoOffsets(String group, Predicate<String> isRead) {
         return AdminResponses.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
@@ -132,19 +144,19 @@ public final class GroupObservations {
                     ReportOperation.find(admin, ActivityQuery.Subject.LAG, reader.group(), LagRow.class).stream()
                             .flatMap(report -> report.rows().stream())
                             .filter(row -> reader.topics().orElse(_ -> true).test(row.topic()))
-                            .filter(row -> !(reader.startsAtEnd() && row.uncommitted()))
+                            .filter(row -> !(reader.skipsEarlier() && row.uncommitted()) || hasGrown(row))
                             .toList();
             Predicate<String> isRead = reader.topics()
                     .orElseGet(() -> rows.stream().map(LagRow::topic).collect(Collectors.toSet())::contains);
             boolean isKnown = rows.isEmpty()
-                    ? reader.topics().isPresent() && !reader.startsAtEnd() && hasNoOffsets(reader.group(), isRead)
+                    ? reader.topics().isPresent() && !reader.skipsEarlier() && hasNoOffsets(reader.group(), isRead)
                     : rows.stream().allMatch(row -> row.lag() >= 0);
             return new Progress(
                     isKnown
                             ? rows.stream().mapToLong(LagRow::lag).sum()
                                     + neverCommitted(
                                             topics.get().stream()
-                                                    .filter(name -> !reader.startsAtEnd() && isRead.test(name))
+                                                    .filter(name -> !reader.skipsEarlier() && isRead.test(name))
                                                     .toList(),
                                             rows)
                             : ConnectorReport.UNKNOWN,

@@ -156,8 +156,8 @@ public final class Supervisor implements AutoCloseable {
                     reading.add(new GroupObservations.Reader(
                             connector.consumerGroup(),
                             topicsOf(connector.config()),
-                            consumerSetting(connector.config(), "auto.offset.reset", "")
-                                    .equals("latest")));
+                            !consumerSetting(connector.config(), "auto.offset.reset", "earliest")
+                                    .equals("earliest")));
                 }
             }
         }

@@ -17,6 +17,8 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
@@ -78,6 +80,7 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'type': 'object', 'properties': {'x': {}}, 'additionalProperties': {'type': 'integer'}",
                 "'type': 'object', 'properties': {'x': {}}, 'required': ['y']",
                 "'type': 'object', 'properties': {}",
+                "'$schema': 'https://json-schema.org/draft/2020-12/schema', 'allOf': [{'$dynamicRef': '#b'}, {'type': 'object', 'properties': {'x': {}}}], '$defs': {'b': {'$dynamicAnchor': 'b', 'properties': {'y': {}}}}",
                 "'allOf': [{'type': 'object', 'properties': {'x': {}}}], 'properties': {'y': {}}",
                 "'allOf': [{'type': 'object', 'properties': {'x': {}}}, {'properties': {'y': {}}}]",
                 "'type': 'object', 'properties': {'x': {}}, 'discriminator': {'propertyName': 'x'}",
@@ -125,6 +128,46 @@ class JsonSchemaConverterTest extends ConverterContract {
 
         assertThat(row.get("id")).isEqualTo(1L);
         assertThat(String.valueOf(plain(row))).isEqualTo("{id=1, both={\"a\":1,\"b\":2}, bark=w, more=2}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'allOf': [BASE, {'type': 'object', 'required': ['n']}]",
+                "'allOf': [BASE, {'type': 'object'}]",
+                "'type': 'object', 'allOf': [BASE], 'properties': {'x': {'type': 'string'}}",
+                "'type': 'object', 'allOf': [{'properties': {'id': {'type': 'integer'}}}, {'properties': {'n': {'type': 'string'}}}]",
+                "'allOf': [BASE, {'properties': {'id': {'type': 'integer', 'description': 'Again'}}}]",
+                "'allOf': [BASE, {'properties': {'id': {'minimum': 1}}}]"
+            })
+    void readsTheFormsOfInheritance(String keywords) throws IOException {
+        String base =
+                "{'type': 'object', 'required': ['id'], 'properties': {'id': {'type': 'integer'}, 'n': {'type': 'string'}}}";
+        var schema = new SchemaSource(
+                SchemaType.JSON, '{' + keywords.replace("BASE", base).replace('\'', '"') + '}');
+
+        var row = (Struct) read(framed(schema, "{\"id\": 1, \"n\": \"a\"}")).value();
+
+        assertThat(List.of(row.get("id"), row.get("n"))).isEqualTo(List.of(1L, "a"));
+    }
+
+    @Test
+    void keepsTheDeepPartsOfEntitiesThatReferToEachOtherAsText() throws IOException {
+        String entities = IntStream.range(0, 20)
+                .mapToObj(entity -> IntStream.range(1, 5)
+                        .mapToObj(step -> "'r%d': {'$ref': '#/$defs/e%d'}".formatted(step, (entity + step) % 20))
+                        .collect(Collectors.joining(
+                                ",",
+                                "'e" + entity + "': {'type': 'object', 'properties': {'id': {'type': 'integer'},",
+                                "}}")))
+                .collect(Collectors.joining(",", "{'$ref': '#/$defs/e0', '$defs': {", "}}"));
+
+        var row = (Struct) read(framed(new SchemaSource(SchemaType.JSON, entities.replace('\'', '"')), """
+                {"id": 1, "r1": {"r1": {"r1": {"r1": {"r1": {"r1": {"id": 77}}}}}}}"""))
+                .value();
+
+        assertThat(row.get("id")).isEqualTo(1L);
+        assertThat(String.valueOf(plain(row))).contains("\"id\":77");
     }
 
     @Test

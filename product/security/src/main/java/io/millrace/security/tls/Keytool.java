@@ -88,8 +88,12 @@ final class Keytool implements AutoCloseable {
         builder.environment().put(PASSWORD_VARIABLE, password);
         Process process = builder.start();
         try {
-            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS) || process.exitValue() != 0) {
+            if (!process.waitFor(TIMEOUT_S, TimeUnit.SECONDS)) {
                 process.destroyForcibly();
+                throw new IOException("Cannot create a certificate; the JDK's keytool has not ended within " + TIMEOUT_S
+                        + " seconds. Is the machine overloaded?");
+            }
+            if (process.exitValue() != 0) {
                 String output = Files.readString(directory.resolve("output"), StandardCharsets.UTF_8);
                 throw new IOException("Cannot create a certificate; the JDK's keytool failed: " + output.strip());
             }

@@ -236,7 +236,8 @@ public final class LogCleaner {
         CleanableRange range = new CleanableRange(state, volume.cleanedOffsets().cleanedTo(id), volume.expiryMs());
         try {
             CleanableLog cleanable = range.find();
-            if (cleanable.isDue(range.config().minDirtyRatio())) {
+            boolean isUrgent = cleanable.firstDirtyOffset() < state.urgentEndOffset();
+            if (cleanable.isDue(isUrgent ? 0 : range.config().minDirtyRatio())) {
                 return new Candidate(log, range, cleanable);
             }
             schedule.dueAt(id, cleanable.nextCheckMs());

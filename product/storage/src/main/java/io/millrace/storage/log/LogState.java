@@ -40,6 +40,7 @@ public final class LogState {
     private volatile UnstableTransactions.View unstable = UnstableTransactions.View.NONE;
     private volatile long committed;
     private volatile long journaledOffset;
+    private volatile long urgentEndOffset;
     private volatile LostEnd lostEnd = LostEnd.NONE;
     private volatile SealedSegments savedSegments = SealedSegments.NONE;
     private volatile long incompleteProducersFrom = Long.MAX_VALUE;
@@ -80,6 +81,16 @@ public final class LogState {
 
     public LogConfig config() {
         return config;
+    }
+
+    /** The records before it are compacted whatever the dirty ratio. */
+    public long urgentEndOffset() {
+        return urgentEndOffset;
+    }
+
+    public void urgentEndOffset(long offset) {
+        urgentEndOffset = offset;
+        changed();
     }
 
     public void reconfigure(LogConfig changed) {

@@ -280,10 +280,8 @@ public final class RelocatableLog implements PartitionLog {
     }
 
     @Override
-    public CompletableFuture<Void> roll() {
-        return whenResumed(log -> log.runWithWriter(
-                        writer -> writer.rollBehind(log.state().end().segmentBaseOffset()))
-                .thenRun(() -> {}));
+    public CompletableFuture<Void> requestCompaction() {
+        return whenResumed(SegmentedLog::requestCompaction);
     }
 
     @Override

@@ -331,6 +331,18 @@ public final class SegmentedLog {
                 .thenRun(() -> {});
     }
 
+    CompletableFuture<Void> requestCompaction() {
+        LogPosition end = state.end();
+        if (state.urgentEndOffset() == end.offset()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return runWithWriter(writer -> {
+                    writer.rollBehind(end.segmentBaseOffset());
+                    state.urgentEndOffset(end.offset());
+                })
+                .thenRun(() -> {});
+    }
+
     CompletableFuture<Void> raiseLostEnd(long offset) {
         return withWriter(log -> {
                     LostEnd known = state.lostEnd();

@@ -115,7 +115,8 @@ class TeamLimitsIT {
         try (var broker = StartedBroker.start(SMALL_HEAP, "teams-compacted", Map.of("log.cleaner.backoff.ms", "200"));
                 var team = new TeamClients(new JavaClients(broker.bootstrap()));
                 var producer = team.clients().producer()) {
-            team.topic(new NewTopic("a.table", 1, (short) 1).configs(Map.of("cleanup.policy", "compact")));
+            team.topic(new NewTopic("a.table", 1, (short) 1)
+                    .configs(Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "1")));
             for (int i = 0; i < 10; i++) {
                 assertThat(producer.send(new ProducerRecord<>("a.table", "key", LONG)))
                         .succeedsWithin(JavaClients.LIMIT);

@@ -201,6 +201,22 @@ class ReleasedDataIT {
         }
     }
 
+    /** The prefix "pay." has limits, and a topic with two partitions. */
+    @Test
+    void limitsOfATeamStillHold() throws IOException {
+        Path directory = unpacked(LEVEL_11, "teams").resolve("teams");
+        try (var broker = StartedBroker.launchOn(directory, "level-11-teams", Map.of())) {
+            broker.awaitReady();
+            assertThat(millrace(broker, "consume", "pay.orders", "--until-end").lines())
+                    .containsExactly("first");
+            assertThat(millrace(broker, "quota", "list")).contains("stored.bytes", "groups", "max.retention.ms");
+            assertThat(broker.millrace("topic", "create", "pay.more", "-p", "2")
+                            .assertFailed()
+                            .err())
+                    .contains("partitions=3");
+        }
+    }
+
     /** The standby has followed a primary that is gone, with the topic "orders", the group "billing" and the user "ann". */
     @Test
     void standbyOfALostPrimaryIsPromoted() throws IOException {

@@ -84,14 +84,17 @@ public final class ClusterStateReader {
         }
         Map<String, String> brokerConfig = brokerConfig(brokers.iterator().next());
         readAcls();
-        if (!wanted.acls().isEmpty()
+        boolean mayLoseAccess =
+                login.isPresent() && (prefixes.has(Section.ACLS) || needs(Section.USER_GROUPS, wanted.userGroups()));
+        if (mayLoseAccess
+                || !wanted.acls().isEmpty()
                 || needs(Section.USER_GROUPS, wanted.userGroups())
                 || prefixes.has(Section.USERS)) {
             orGap("the groups of users", "Describe", this::readUserGroups);
         }
         if (needs(Section.USERS, wanted.users())) {
             orGap("the users", "Describe", () -> readUsers(login, !brokerConfig.isEmpty()));
-        } else if (needs(Section.USER_GROUPS, wanted.userGroups())) {
+        } else if (mayLoseAccess) {
             logins = logins(login, !brokerConfig.isEmpty(), Optional.empty());
         }
         if (needs(Section.QUOTAS, wanted.quotasIn(Section.QUOTAS))) {

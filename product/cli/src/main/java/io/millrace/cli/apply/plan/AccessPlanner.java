@@ -139,13 +139,7 @@ record AccessPlanner(PlanDraft draft) {
                     new ChangeRequest.AddMember(user));
         }
         for (String user : new TreeSet<>(present)) {
-            if (!wanted.contains(user) && endsOwnAccess(group, user)) {
-                draft.problem(
-                        id,
-                        "This command logs in as " + user
-                                + ", who would lose the access of the group, so it might not finish."
-                                + " Keep that member, log in as another user, or use 'millrace user groups'.");
-            } else if (!wanted.contains(user)) {
+            if (!wanted.contains(user)) {
                 draft.add(
                         Change.Action.ALTER,
                         id,
@@ -154,17 +148,6 @@ record AccessPlanner(PlanDraft draft) {
                         new ChangeRequest.RemoveMember(user));
             }
         }
-    }
-
-    private boolean endsOwnAccess(String group, String user) {
-        ClusterTraits.Logins logins = draft.cluster.logins();
-        return logins.own().equals(Optional.of(user))
-                && (logins.superUsers().contains("Group:" + group)
-                        || draft.present.acls().stream()
-                                .anyMatch(acl -> !denies(acl)
-                                        && UserGroups.name(acl.entry().principal())
-                                                .equals(Optional.of(group))))
-                && !draft.staysSuperUser(user);
     }
 
     private void planQuotas() {

@@ -22,7 +22,7 @@ import java.util.Set;
  * @param defaultLevels the compatibility level that each subject of the files has without one of its own
  * @param workers the groups of Connect workers that run
  * @param connectorProblems the state and the problem of each connector that does not work
- * @param logins read only if the files have users or their groups
+ * @param logins read only if the files have users, or can remove access
  */
 public record ClusterTraits(
         int brokers,

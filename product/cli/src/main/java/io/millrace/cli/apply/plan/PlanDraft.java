@@ -3,9 +3,7 @@ package io.millrace.cli.apply.plan;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
@@ -62,17 +60,7 @@ final class PlanDraft {
             }
         }
         changes.sort(Comparator.comparingInt(change -> change.request().rank()));
+        OwnAccess.check(this, changes);
         return new Plan(List.copyOf(changes), List.copyOf(problems), List.copyOf(warnings));
-    }
-
-    /** Whether a user is a super user after the plan, by its name or by a group. */
-    boolean staysSuperUser(String user) {
-        Map<String, Set<String>> groups = new HashMap<>(present.userGroups());
-        groups.putAll(wanted.userGroups());
-        Set<String> superUsers = cluster.logins().superUsers();
-        return superUsers.contains("User:" + user)
-                || groups.entrySet().stream()
-                        .anyMatch(group -> superUsers.contains("Group:" + group.getKey())
-                                && group.getValue().contains(user));
     }
 }

@@ -1,7 +1,10 @@
 package io.millrace.cli.apply.plan;
 
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.common.config.types.Password;
 
 /** Plans users and their passwords. It never changes the login of the command, which could then not finish its work. */
@@ -45,7 +48,7 @@ record UserPlanner(PlanDraft draft) {
     }
 
     private void prune(ResourceId id) {
-        if (isOwn(id) || draft.staysSuperUser(id.name())) {
+        if (isOwn(id) || staysSuperUser(id.name())) {
             draft.warn(
                     id,
                     "It stays, because " + (isOwn(id) ? "this command logs in with it" : "it is a super user")
@@ -61,6 +64,17 @@ record UserPlanner(PlanDraft draft) {
             }
         });
         draft.add(Change.Action.DELETE, id, "", "its password and its groups", new ChangeRequest.DeleteUser());
+    }
+
+    /** Whether a user is a super user after the plan, by its name or by a group. */
+    private boolean staysSuperUser(String user) {
+        Map<String, Set<String>> groups = new HashMap<>(draft.present.userGroups());
+        groups.putAll(draft.wanted.userGroups());
+        Set<String> superUsers = draft.cluster.logins().superUsers();
+        return superUsers.contains("User:" + user)
+                || groups.entrySet().stream()
+                        .anyMatch(group -> superUsers.contains("Group:" + group.getKey())
+                                && group.getValue().contains(user));
     }
 
     private boolean isOwn(ResourceId id) {

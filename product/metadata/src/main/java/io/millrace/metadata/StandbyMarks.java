@@ -22,8 +22,11 @@ public final class StandbyMarks {
     private static final String LINK = PREFIX + "link";
     private static final String MARK = PREFIX + "copy";
 
+    /** Begins the keys of a topic that hold only until its mark changes. */
+    public static final String OF_MARK = MARK + '.';
+
     /** The offsets for the partitions of a copy, separated by commas. */
-    private static final String CLEANUP_LIMITS = PREFIX + "cleanup.limits";
+    private static final String CLEANUP_LIMITS = OF_MARK + "cleanup.limits";
 
     private StandbyMarks() {}
 
@@ -92,6 +95,9 @@ public final class StandbyMarks {
 
     /** Returns the configuration of a topic with this mark. Its limits for the cleanup start again, because a mark can truncate it. */
     public static PMap<String, String> with(CopyMark mark, PMap<String, String> configs) {
-        return configs.minus(CLEANUP_LIMITS).plus(MARK, RecordJson.write(mark));
+        return configs.minusAll(configs.keySet().stream()
+                        .filter(key -> key.startsWith(OF_MARK))
+                        .toList())
+                .plus(MARK, RecordJson.write(mark));
     }
 }

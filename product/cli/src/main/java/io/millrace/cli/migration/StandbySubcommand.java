@@ -7,6 +7,7 @@ import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.system.Amounts;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -44,12 +45,18 @@ abstract class StandbySubcommand extends ResultCommand {
 
     /** Returns a sentence. */
     static String possibleLoss(StandbyStatus status) {
-        String records = status.atRisk() == StandbyStatus.UNKNOWN
+        long atRisk = status.with(
+                        status.topics().stream()
+                                .filter(topic -> !topic.state().equals(StandbyStatus.STOPPED))
+                                .toList(),
+                        List.of())
+                .atRisk();
+        String records = atRisk == StandbyStatus.UNKNOWN
                 ? "A forced promotion can lose"
                 : String.format(
                         Locale.ROOT,
                         "A forced promotion can lose %,d records that the primary had at the last contact, and",
-                        status.atRisk());
+                        atRisk);
         if (status.lagMs() == StandbyStatus.UNKNOWN) {
             return status.topics().isEmpty() && status.state().equals(StandbyStatus.STARTING)
                     ? "The standby is starting, and does not know yet what a forced promotion can lose."

@@ -87,6 +87,17 @@ final class CopiedTopics {
                 .collect(Collectors.joining(" "));
     }
 
+    /** Returns the lowest delete.retention.ms of a compacted copy. */
+    long shortestTombstoneMs() {
+        ClusterImage image = clusters.metadata.image();
+        return Clusters.marked(image, CopyMark::isCopy).stream()
+                .filter(topic -> isCompacted(image, topic))
+                .mapToLong(topic ->
+                        config.topicValues(image, topic.name()).longValue(TopicConfig.DELETE_RETENTION_MS_CONFIG))
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
     /** Returns the copies whose topics the primary has. */
     static List<TopicImage> following(ClusterImage image, Primary primary) {
         return image.topics().values().stream()

@@ -3,6 +3,7 @@ package io.millrace.standby.director;
 import com.google.common.collect.Maps;
 import io.millrace.broker.restore.TakeCutOperation;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
@@ -19,6 +20,8 @@ import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.standby.director.CutRequest.Taken;
 import io.millrace.standby.operation.CopyProgress;
 import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
+import io.millrace.standby.operation.StoredStop;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Following {
     private static final long METADATA_INTERVAL_MS = 5_000;
-    private static final long COMPLETE_INTERVAL_MS = 600_000;
+    private static final long COMPLETE_INTERVAL_MS_MAX = 600_000;
 
     private final Clusters clusters;
     private final CopiedTopics topics;
@@ -66,6 +69,11 @@ final class Following {
 
     private Map<TopicPartition, Long> ownEnds = Map.of();
     private Set<String> stopped = Set.of();
+
+    /** Until then, the rows have the stops that are stored, and so has the status that the first round reads. */
+    private boolean hasMeasured;
+
+    private long completeIntervalMs = COMPLETE_INTERVAL_MS_MAX;
 
     /** They need the primary to be constructed. */
     private record Copiers(ClusterCopy cluster, ClusterSchemas schemas, SchemaImport registry) {}
@@ -110,6 +118,8 @@ final class Following {
         if (withMetadata) {
             metadata.copy(link, primary, steadyMs());
             metadataDueMs = steadyMs() + METADATA_INTERVAL_MS;
+            completeIntervalMs =
+                    Math.clamp(topics.shortestTombstoneMs() / 10, METADATA_INTERVAL_MS, COMPLETE_INTERVAL_MS_MAX);
         }
         List<TopicImage> copies = CopiedTopics.following(clusters.latest(), primary);
         if (withMetadata && link.phase() == StandbyLink.Phase.FOLLOWING) {
@@ -150,7 +160,7 @@ final class Following {
         primaryEnds.keySet().retainAll(Set.copyOf(partitions));
         stableOffsets.keySet().retainAll(Set.copyOf(partitions));
         primaryEnds.putAll(Clusters.ends(clusters.primary(), partitions));
-        stopped = Stream.concat(
+        List<StandbyStatus.Topic> found = Stream.concat(
                         clusters
                                 .own()
                                 .admin()
@@ -158,8 +168,30 @@ final class Following {
                                 .stoppedTopics()
                                 .stream(),
                         topics.exceptions().values().stream())
-                .map(StandbyStatus.Topic::name)
-                .collect(Collectors.toSet());
+                .toList();
+        stopped = found.stream().map(StandbyStatus.Topic::name).collect(Collectors.toSet());
+        if (hasMeasured) {
+            storeStops(found);
+        }
+        hasMeasured = true;
+    }
+
+    /** A promotion has to name the stopped topics, also if this cluster restarts after the loss of the primary. */
+    private void storeStops(List<StandbyStatus.Topic> found) {
+        ClusterImage image = clusters.metadata.image();
+        Map<String, String> reasons = found.stream()
+                .filter(topic -> topic.state().equals(StandbyStatus.STOPPED))
+                .collect(
+                        Collectors.toMap(StandbyStatus.Topic::name, StandbyStatus.Topic::problem, (first, _) -> first));
+        List<ConfigChange> changes = new ArrayList<>();
+        for (TopicImage topic : Clusters.marked(image, CopyMark::isCopy)) {
+            StoredStop stored = StoredStop.lastSeen(topic.name());
+            String reason = reasons.get(topic.name());
+            if (stored.reason(image).isPresent() == (reason == null)) {
+                changes.add(reason == null ? stored.remove() : stored.store(reason));
+            }
+        }
+        clusters.change(changes);
     }
 
     /** Returns empty while the cut is on its way, and if the primary has partitions that the cut lacks, because its transactions may have records there. */
@@ -221,7 +253,7 @@ final class Following {
     /** The leaders need this time after a restart, to know whether they can have missed tombstones. */
     private void noteComplete(ClusterImage image, long timeMs) {
         CopyProgress stored = clusters.progress();
-        if (timeMs - stored.completeMs() > COMPLETE_INTERVAL_MS
+        if (timeMs - stored.completeMs() > completeIntervalMs
                 && stopped.stream()
                         .noneMatch(name -> StandbyMarks.of(image, name).isCopy()
                                 && !topics.exceptions().containsKey(name))) {
@@ -269,31 +301,34 @@ final class Following {
     }
 
     private StandbyStatus.Topic row(ClusterImage image, TopicImage topic) {
+        Optional<String> storedStop = StoredStop.lastSeen(topic.name()).reason(image);
+        if (!hasMeasured && storedStop.isPresent()) {
+            return StandbyStatus.Topic.stopped(topic.name(), storedStop.get());
+        }
         CopyMark mark = StandbyMarks.of(image, topic.name());
+        String problem = isUploadedBeyondCut(image, topic, mark)
+                ? "Its latest records are in the bucket, where a forced promotion cannot remove them. Their transactions would be visible in part."
+                : "";
         long lag = 0;
         long atRisk = 0;
         boolean isRiskKnown = true;
-        boolean isUploadedBeyond = false;
         for (TopicPartition partition : Clusters.partitions(List.of(topic))) {
             Long end = primaryEnds.get(partition);
             if (end == null) {
                 return new StandbyStatus.Topic(
-                        topic.name(), StandbyStatus.FOLLOWING, StandbyStatus.UNKNOWN, StandbyStatus.UNKNOWN, "", "");
+                        topic.name(),
+                        StandbyStatus.FOLLOWING,
+                        StandbyStatus.UNKNOWN,
+                        StandbyStatus.UNKNOWN,
+                        problem,
+                        "");
             }
             long complete = saved.offset(partition, mark);
             long own = ownEnds.getOrDefault(partition, complete);
             lag += Math.max(0, end - own);
             atRisk += Math.max(0, Math.max(end, own) - Math.min(complete, stableOffsets.getOrDefault(partition, 0L)));
             isRiskKnown &= complete == 0 || stableOffsets.containsKey(partition);
-            isUploadedBeyond |= saved.timeMs() != StandbyStatus.UNKNOWN
-                    && image.remote()
-                            .log(topic.id(), partition.partition())
-                            .filter(log -> log.endOffset() > complete)
-                            .isPresent();
         }
-        String problem = isUploadedBeyond
-                ? "Its latest records are in the bucket, where a forced promotion cannot remove them. Their transactions would be visible in part."
-                : "";
         return new StandbyStatus.Topic(
                 topic.name(),
                 StandbyStatus.FOLLOWING,
@@ -301,5 +336,13 @@ final class Following {
                 isRiskKnown ? atRisk : StandbyStatus.UNKNOWN,
                 problem,
                 topics.heldBack(topic.name()));
+    }
+
+    private boolean isUploadedBeyondCut(ClusterImage image, TopicImage topic, CopyMark mark) {
+        return Clusters.partitions(List.of(topic)).stream()
+                .anyMatch(partition -> image.remote()
+                        .log(topic.id(), partition.partition())
+                        .filter(log -> log.endOffset() > saved.offset(partition, mark))
+                        .isPresent());
     }
 }

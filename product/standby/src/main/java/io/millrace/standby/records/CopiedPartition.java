@@ -1,5 +1,7 @@
 package io.millrace.standby.records;
 
+import io.millrace.metadata.MetadataCommand;
+import io.millrace.metadata.MetadataLog;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.ImportRequests;
@@ -13,6 +15,8 @@ import io.millrace.replication.follower.ReplicaId;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
+import io.millrace.standby.operation.CopyProgress;
+import io.millrace.standby.operation.StoredStop;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
@@ -27,7 +31,6 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
@@ -54,7 +57,8 @@ final class CopiedPartition {
 
     private final Partition partition;
     private final ReplicaId source;
-    private final LongSupplier clusterCompleteMs;
+    private final MetadataLog metadata;
+    private final String primaryId;
     private final PrimaryCompaction compaction;
     private volatile Optional<String> problem = Optional.empty();
     private volatile boolean hasEnded;
@@ -62,6 +66,12 @@ final class CopiedPartition {
 
     /** The time of day at which this copy last had all records of the primary, or none. */
     private long completeMs;
+
+    /** The value of delete.retention.ms at that time. The primary may have used it before it was raised. */
+    private long earlierTombstoneMs;
+
+    /** The reason why this copy must never go on, if this run has found one. */
+    private Optional<String> lastingStop = Optional.empty();
 
     /** The end of the log, when the appends in progress are done. */
     private long end;
@@ -72,14 +82,15 @@ final class CopiedPartition {
     /** The primary's log start, if it has deleted records that this log lacks. Otherwise at most {@link #end}. */
     private long sourceStart;
 
-    /** @param clusterCompleteMs the last stored time at which all copies were complete */
-    CopiedPartition(Partition partition, LongSupplier clusterCompleteMs, PrimaryCompaction compaction) {
+    CopiedPartition(Partition partition, MetadataLog metadata, String primaryId, PrimaryCompaction compaction) {
         this.compaction = compaction;
-        this.clusterCompleteMs = clusterCompleteMs;
+        this.metadata = metadata;
+        this.primaryId = primaryId;
         this.partition = partition;
         this.source = new ReplicaId(
                 Uuid.fromString(partition.copyRole().mark().sourceId()),
                 partition.id().partition());
+        this.earlierTombstoneMs = ownTombstoneMs();
     }
 
     ReplicaId source() {
@@ -124,8 +135,11 @@ final class CopiedPartition {
         return Objects.requireNonNull(partition.logIfOpen());
     }
 
-    /** Continues at the end of the log. Returns false if that cannot be read now. */
+    /** Continues at the end of the log. Returns false if that cannot be read now, or if the copy stays stopped. */
     boolean start() {
+        if (staysStopped()) {
+            return false;
+        }
         LogPosition logEnd = log().end();
         end = logEnd.offset();
         sourceStart = 0;
@@ -136,6 +150,22 @@ final class CopiedPartition {
             stop("Its last batch cannot be read: " + e.getMessage() + '.');
             return false;
         }
+    }
+
+    /** Repeats the attempt to store the reason. A later change of the primary's settings would hide it. */
+    private boolean staysStopped() {
+        StoredStop stored = StoredStop.lasting(name());
+        Optional<String> known = stored.reason(metadata.image());
+        if (known.isEmpty() && lastingStop.isPresent()) {
+            var _ = metadata.submit(new MetadataCommand.ChangeConfigs(List.of(stored.store(lastingStop.get()))));
+        }
+        Optional<String> reason = known.or(() -> lastingStop);
+        reason.ifPresent(this::stop);
+        return reason.isPresent();
+    }
+
+    private long ownTombstoneMs() {
+        return partition.settings().log().cleanup().compaction().deleteRetentionMs();
     }
 
     private Optional<ByteBuffer> lastHeader(LogPosition logEnd) throws IOException {
@@ -204,7 +234,8 @@ final class CopiedPartition {
                     || (LastBatch.matches(unconfirmed.get(), fetched.getFirst(), true)
                             && tombstoneMs.get().isPresent());
             if (!matches) {
-                stop("The primary has another record at offset " + (end - 1) + ", so it has lost records." + ADVICE);
+                stop("The primary has another record at offset " + (end - 1)
+                        + ", so it has lost records, or has compacted them under an earlier policy." + ADVICE);
                 return Optional.empty();
             }
             unconfirmed = Optional.empty();
@@ -216,12 +247,14 @@ final class CopiedPartition {
             return Optional.of(NO_APPEND);
         }
         if (mayHaveMissedTombstones(batches, tombstoneMs)) {
-            stop("The primary has compacted records behind offset " + end
+            lastingStop = Optional.of("The primary has compacted records behind offset " + end
                     + " before they were copied, so this copy may have keys that are deleted." + ADVICE);
+            var _ = staysStopped();
             return Optional.empty();
         }
         if (end == 0 || (batches.isEmpty() ? end : RawBatches.endOffset(batches.getLast())) >= primaryEnd) {
             completeMs = System.currentTimeMillis();
+            earlierTombstoneMs = ownTombstoneMs();
         }
         if (batches.isEmpty() && sourceStart <= end) {
             problem = Optional.empty();
@@ -259,11 +292,16 @@ final class CopiedPartition {
             return false;
         }
         OptionalLong ofPrimary = tombstoneMs.get();
-        long ownMs = log().config().cleanup().compaction().deleteRetentionMs();
+        long ownMs = Math.min(earlierTombstoneMs, ownTombstoneMs());
         long keptMs = Math.min(ownMs, ofPrimary.orElse(ownMs));
         long nowMs = System.currentTimeMillis();
         return (ofPrimary.isPresent() || mayBeCompacted())
-                && nowMs - Math.max(completeMs, clusterCompleteMs.getAsLong()) >= keptMs / 2
+                && nowMs
+                                - Math.max(
+                                        completeMs,
+                                        CopyProgress.of(metadata.image(), primaryId)
+                                                .completeMs())
+                        >= keptMs / 2
                 && OutdatedLog.hasOldEnd(log(), nowMs, keptMs);
     }
 

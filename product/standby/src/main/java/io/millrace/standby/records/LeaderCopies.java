@@ -8,7 +8,6 @@ import io.millrace.migration.records.ClusterLogs;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
-import io.millrace.standby.operation.CopyProgress;
 import io.millrace.standby.operation.LinkSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -130,11 +129,7 @@ public final class LeaderCopies implements AutoCloseable {
         });
         for (Partition partition : led) {
             if (!partitions.containsKey(partition)) {
-                var copy = new CopiedPartition(
-                        partition,
-                        () -> CopyProgress.of(metadata.image(), link.primaryId())
-                                .completeMs(),
-                        compaction);
+                var copy = new CopiedPartition(partition, metadata, link.primaryId(), compaction);
                 partitions.put(partition, copy);
                 unassigned.add(copy);
             }

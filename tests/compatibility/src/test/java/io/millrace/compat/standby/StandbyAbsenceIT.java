@@ -314,7 +314,28 @@ class StandbyAbsenceIT {
             Awaitility.await()
                     .atMost(Region.LIMIT)
                     .untilAsserted(() -> assertThat(standby.read("harmless")).endsWith("last"));
+
+            staysStopped(primary, standby);
         }
+    }
+
+    /** Neither a longer time for tombstones nor a restart without the primary hides the stop. */
+    private static void staysStopped(Region primary, Region standby) {
+        primary.millrace("config", "set", "--topic", "shorter", "delete.retention.ms=1d")
+                .assertSucceeded();
+        Awaitility.await()
+                .atMost(Region.LIMIT)
+                .until(() -> standby.millrace("config", "get", "--topic", "shorter", "delete.retention.ms")
+                        .out()
+                        .contains("86400000"));
+        standby.kill();
+        standby.startAgain();
+        standby.awaitStatus(": following", "shorter: Partition 0: The primary has compacted");
+
+        primary.kill();
+        standby.kill();
+        standby.startAgain();
+        standby.awaitStatus("shorter: Partition 0: The primary has compacted");
     }
 
     @ParameterizedTest

@@ -77,6 +77,7 @@ record StartOptions(
           0  stopped by a signal
           1  the broker could not start, or it failed
           2  invalid option or configuration
+          4  a file of --topics does not exist
         """;
 
     StartOptions {

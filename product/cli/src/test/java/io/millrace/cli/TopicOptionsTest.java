@@ -164,6 +164,39 @@ class TopicOptionsTest {
         assertThat(text.toString()).isEqualTo("old\na\nb\n");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"", " --group growing"})
+    void readsAllRecordsOfAPartitionThatIsAddedLater(String options) throws IOException {
+        String topic = "grows" + options.length();
+        commands.run("topic create " + topic + " -p 1");
+        send(topic, Utils.utf8("old"));
+        var text = new StringWriter();
+        var consume = commands.start("consume " + topic + " --from -1 --count 3" + options, new PrintWriter(text));
+        InProcessCommands.eventually(() -> assertThat(text.toString()).isEqualTo("old\n"));
+
+        commands.run("topic alter " + topic + " -p 2");
+        commands.run("produce " + topic + " -p 1 --file " + file("lines", "a\nb\n"));
+
+        assertThat(consume.join()).isEqualTo(ExitCode.DONE);
+        assertThat(text.toString()).isEqualTo("old\na\nb\n");
+    }
+
+    @Test
+    void previewsNameWhatTheRealCommandRefuses() {
+        commands.run("topic create table -c cleanup.policy=compact");
+
+        assertThat(commands.run(ExitCode.FAILED, "topic purge table --dry-run")).contains("lacks 'delete'");
+        assertThat(commands.run("config set log.retention.ms=7d --dry-run")).contains("-> 604800000");
+    }
+
+    @Test
+    void warnsOfAPartitionerThatALineOverrides() throws IOException {
+        Path lines = file("placed", "{\"key\":\"a\",\"partition\":0}\n");
+
+        assertThat(commands.run("produce placed --format json --partitioner crc32 --file " + lines))
+                .contains("--partitioner");
+    }
+
     @Test
     void decodesAndFiltersAvroWithAFile() throws IOException {
         Path schema = file(

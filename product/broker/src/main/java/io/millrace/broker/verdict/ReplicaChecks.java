@@ -135,7 +135,7 @@ record ReplicaChecks(Diagnosis diagnosis, ClusterFacts facts, IntPredicate selec
                     partitions(partition -> partition.replicas().size() == 1)
                             .map(TopicPartition::topic)
                             .distinct(),
-                    "They are lost with one disk. Add replicas with kafka-reassign-partitions, if the data matters.");
+                    "They are lost with one disk. If the data matters, run 'millrace topic alter TOPIC --replication-factor 3'.");
         }
         Set<String> replicated = partitions(partition -> partition.replicas().size() > 1)
                 .map(TopicPartition::topic)

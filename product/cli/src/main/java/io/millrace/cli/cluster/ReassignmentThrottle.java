@@ -153,14 +153,30 @@ record ReassignmentThrottle(Admin admin, long bytesPerSecond) implements AutoClo
         await(admin.incrementalAlterConfigs(Map.of(ALL_BROKERS, deletions)).all());
     }
 
-    /** Removes the rate, unless another command still needs it. */
+    /** Removes the rate and the lists that have become empty, unless another command still needs the rate. */
     @Override
     public void close() {
-        if (bytesPerSecond != UNLIMITED
-                && topicConfigs(admin).values().stream()
-                        .allMatch(config -> throttledReplicas(config, SOURCES).isEmpty()
-                                && throttledReplicas(config, TARGETS).isEmpty())) {
-            removeRates(admin);
+        if (bytesPerSecond == UNLIMITED) {
+            return;
         }
+        Map<ConfigResource, Config> topics = topicConfigs(admin);
+        if (topics.values().stream()
+                .allMatch(config -> throttledReplicas(config, SOURCES).isEmpty()
+                        && throttledReplicas(config, TARGETS).isEmpty())) {
+            removeRates(admin);
+            Map<ConfigResource, Collection<AlterConfigOp>> deletions = new HashMap<>();
+            topics.forEach((topic, config) -> deletions.put(topic, deletionsOfEmptyLists(config)));
+            deletions.values().removeIf(Collection::isEmpty);
+            alterTopics(admin, deletions);
+        }
+    }
+
+    private static List<AlterConfigOp> deletionsOfEmptyLists(Config config) {
+        return config.entries().stream()
+                .filter(entry -> List.of(SOURCES, TARGETS).contains(entry.name())
+                        && entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG
+                        && entry.value().isEmpty())
+                .map(entry -> new AlterConfigOp(entry, OpType.DELETE))
+                .toList();
     }
 }

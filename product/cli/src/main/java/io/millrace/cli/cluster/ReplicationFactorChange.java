@@ -88,8 +88,9 @@ public final class ReplicationFactorChange {
             }
             if (partition.replicas().size() > factor
                     && !(layout.leadersInSync().containsKey(id) && usable.containsAll(partition.replicas()))) {
-                throw CliException.failed("A replica of " + id
-                        + " is not in sync, or its broker is being drained. Run this again when that has ended.");
+                throw CliException.failed(
+                        "A replica of " + id
+                                + " is not in sync, or its broker is down or being drained. 'millrace doctor' names it. Run this again when that has ended.");
             }
         }
     }

@@ -37,7 +37,7 @@ public class Confirmation {
 
         @Override
         public boolean isDryRun() {
-            return dryRun || !(yes || Terminal.isInteractive());
+            return dryRun || !(yes || Terminal.isStdinTerminal());
         }
     }
 
@@ -59,7 +59,7 @@ public class Confirmation {
      * @throws CliException unless the user agrees
      */
     public final void ask(Supplier<String> change) {
-        if (!dryRun && !yes && Terminal.isInteractive()) {
+        if (!dryRun && !yes && Terminal.isStdinTerminal()) {
             Terminal.confirm(
                     (change.get().stripTrailing() + "\nContinue?").strip(),
                     Objects.requireNonNull(command).commandLine().getErr());

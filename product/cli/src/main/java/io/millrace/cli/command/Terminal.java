@@ -2,6 +2,7 @@ package io.millrace.cli.command;
 
 import io.millrace.system.UntrustedText;
 import java.io.BufferedReader;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintWriter;
@@ -20,8 +21,7 @@ public final class Terminal {
 
     /** @throws CliException unless the answer is yes */
     static void confirm(String question, PrintWriter err) {
-        err.print(UntrustedText.lines(question) + " [y/N] ");
-        err.flush();
+        show(UntrustedText.lines(question) + " [y/N] ", err);
         String answer;
         try {
             answer = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).readLine();
@@ -32,6 +32,20 @@ public final class Terminal {
         if (answer == null || !answer.strip().matches("(?i)y|yes")) {
             throw CliException.failed("Nothing was changed.");
         }
+    }
+
+    /** A question must reach the user also if stderr goes to a file or a pipe. */
+    private static void show(String text, PrintWriter err) {
+        if (!isStderrTerminal()) {
+            try (var terminal = new FileOutputStream("/dev/tty")) {
+                terminal.write(text.getBytes(StandardCharsets.UTF_8));
+                return;
+            } catch (IOException _) {
+                // The process has no controlling terminal, so only stderr is left.
+            }
+        }
+        err.print(text);
+        err.flush();
     }
 
     /** Returns the writer for the contents of records. A terminal gets their control characters as escapes, a pipe or a file unchanged. */
@@ -57,11 +71,6 @@ public final class Terminal {
                 super.write(escaped, 0, escaped.length());
             }
         };
-    }
-
-    /** Whether a user can see a question and answer it. */
-    static boolean isInteractive() {
-        return isStdinTerminal() && isStderrTerminal();
     }
 
     public static boolean isStdinTerminal() {

@@ -30,7 +30,7 @@ public final class Completions {
     private static final Pattern PLAIN_WORD = Pattern.compile("(?!@)[\\w.@/+-]+");
 
     private static final Set<String> CONNECTION_OPTIONS =
-            Set.of("--bootstrap", "--context", "--client-config", "--property");
+            Set.of("--bootstrap", "--bootstrap-server", "--context", "--client-config", "--property");
 
     private final List<String> connection = new ArrayList<>(List.of("--timeout", "2"));
     private List<String> registry = List.of();

@@ -187,12 +187,15 @@ public final class ConnectCommand extends CliCommand {
     private Map<String, Object> clientSettings(Map<String, String> file) {
         Map<String, Object> settings = new HashMap<>();
         ClientOptions.rack().ifPresent(rack -> settings.put("client.rack", rack));
-        if (!file.containsKey(BOOTSTRAP)
-                || Stream.of("--bootstrap", "--client-config", "--context").anyMatch(this::isGiven)) {
+        if (!file.containsKey(BOOTSTRAP) || namesCluster() || isGiven("--client-config")) {
             client.withUserProperties(settings).keySet().removeAll(NOT_FROM_CLIENT_FILE);
             settings.put(BOOTSTRAP, client.bootstrap());
         }
         return settings;
+    }
+
+    private boolean namesCluster() {
+        return Stream.of("--bootstrap", "--bootstrap-server", "--context").anyMatch(this::isGiven);
     }
 
     private boolean isGiven(String option) {
@@ -203,7 +206,7 @@ public final class ConnectCommand extends CliCommand {
     private Map<String, String> settings(Map<String, String> file) {
         Map<String, String> all = new HashMap<>(file);
         clientSettings(file).forEach((key, value) -> all.putIfAbsent(key, value.toString()));
-        if (isGiven("--bootstrap") || isGiven("--context")) {
+        if (namesCluster()) {
             all.put(BOOTSTRAP, client.bootstrap());
         }
         all.putAll(client.properties());

@@ -25,6 +25,11 @@ final class ContextOptions {
     @Nullable
     String bootstrap;
 
+    @Option(names = "--bootstrap-server", paramLabel = "LIST", description = "The same as --bootstrap.")
+    void bootstrapServer(String addresses) {
+        bootstrap = addresses;
+    }
+
     @Option(
             names = "--client-config",
             paramLabel = "FILE",

@@ -71,7 +71,9 @@ final class GroupDeleteCommand extends AdminCommand {
                             + "'. 'millrace group describe' shows its topics.");
         }
         if (isConfirmed(
-                confirmation, () -> "This deletes these offsets of group " + group + ":\n\n" + table(offsets))) {
+                confirmation,
+                () -> "This deletes these offsets of group " + group + ":\n\n" + table(offsets)
+                        + GroupMembersNote.of(admin, group))) {
             CoordinatorClient.change(client, group, found.isShare(), writer -> writer.delete(name, offsets.keySet()));
             printResult(
                     "Deleted the offsets of group " + group + " in topic " + name + '.',
@@ -91,7 +93,8 @@ final class GroupDeleteCommand extends AdminCommand {
     private String change(Admin admin) {
         var offsets = find(admin).offsets();
         return "This deletes group " + group
-                + (offsets.isEmpty() ? ", which has no offsets." : " with these offsets:\n\n" + table(offsets));
+                + (offsets.isEmpty() ? ", which has no offsets." : " with these offsets:\n\n" + table(offsets))
+                + GroupMembersNote.of(admin, group);
     }
 
     private static String table(Map<TopicPartition, @Nullable OffsetAndMetadata> offsets) {

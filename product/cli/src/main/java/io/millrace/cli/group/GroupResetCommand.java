@@ -109,7 +109,11 @@ final class GroupResetCommand extends AdminCommand {
         if (onlyOutOfRange) {
             offsets.keySet().retainAll(metadata.keySet());
         }
-        if (!confirmation.isDryRun() && !offsets.isEmpty()) {
+        if (confirmation.isDryRun()) {
+            Optional.of(GroupMembersNote.of(admin, group).strip())
+                    .filter(note -> !note.isEmpty())
+                    .ifPresent(this::warn);
+        } else if (!offsets.isEmpty()) {
             confirmation.ask(() -> "Group " + group + " will continue here:\n\n" + table(offsets, before));
             Map<TopicPartition, OffsetWriter.Position> committed = new HashMap<>();
             offsets.forEach((partition, offset) ->

@@ -281,6 +281,7 @@ public final class ConsumeCommand extends CliCommand {
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        config.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, ConsumeLoop.GROWTH_CHECK_MS); // finds added partitions
         // The consumer holds a response of each broker, and a poll decompresses up to 500 records of them.
         config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 8 << 20);
         if (group != null) {

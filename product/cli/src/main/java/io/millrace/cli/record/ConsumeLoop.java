@@ -38,7 +38,7 @@ import org.apache.kafka.common.utils.Timer;
 final class ConsumeLoop implements ConsumerRebalanceListener {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(500);
 
-    private static final long NEW_TOPICS_CHECK_MS = 3_000;
+    static final int GROWTH_CHECK_MS = 3_000;
     /** After this number of polls without records, the loop checks that the broker is reachable. */
     private static final int EMPTY_POLLS_PER_CHECK = 4;
 
@@ -56,13 +56,13 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private final Map<TopicPartition, Long> endOffsets = new HashMap<>();
 
     /** As of the start. The consumer discards its metadata when it reaches no broker. */
-    private final List<PartitionInfo> topicPartitions = new ArrayList<>();
+    private final Set<PartitionInfo> topicPartitions = new HashSet<>();
 
     private final Set<String> topics = new HashSet<>();
-    /** Topics that were created after the start. All their records are new, so {@code --from} does not apply. */
-    private final Set<String> newTopics = new HashSet<>();
+    /** The number of partitions of each topic at the start. All records of later ones are new, so {@code --from} does not apply. */
+    private final Map<String, Integer> firstPartitions = new HashMap<>();
 
-    private final Timer newTopicsCheck = Time.SYSTEM.timer(NEW_TOPICS_CHECK_MS);
+    private final Timer growthCheck = Time.SYSTEM.timer(GROWTH_CHECK_MS);
 
     private long remaining;
     private boolean assigned;
@@ -85,10 +85,13 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     /** Returns false if the loop was stopped, or the destination has failed. */
     boolean run() {
         try {
-            subscribe(firstTopics());
+            List<String> first = firstTopics();
+            first.forEach(topic ->
+                    firstPartitions.put(topic, existingPartitions(topic).size()));
+            subscribe(first);
             int emptyPolls = 0;
             while (!isDone()) {
-                addNewTopics();
+                followGrowth();
                 ConsumerRecords<byte[], byte[]> records = poll();
                 emptyPolls = records.isEmpty() ? emptyPolls + 1 : 0;
                 records.partitions().forEach(partition -> print(partition, records.records(partition)));
@@ -181,29 +184,47 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         return found;
     }
 
-    private void addNewTopics() {
-        if (!selection.topics().hasPattern() || selection.untilEnd()) {
-            return;
-        }
-        newTopicsCheck.update();
-        if (newTopicsCheck.notExpired()) {
+    private void followGrowth() {
+        growthCheck.update();
+        if (selection.untilEnd() || growthCheck.notExpired()) {
             return;
         }
         try {
-            List<String> added = selection
-                    .topics()
-                    .matching(consumer.listTopics(POLL_TIMEOUT).keySet())
-                    .stream()
-                    .filter(name -> !topics.contains(name))
-                    .toList();
-            if (!added.isEmpty()) {
-                newTopics.addAll(added);
-                subscribe(added);
+            if (selection.topics().hasPattern()) {
+                addNewTopics();
+            }
+            if (!selection.inGroup() && selection.partitions().isEmpty()) {
+                addNewPartitions();
             }
         } catch (TimeoutException _) {
             // The next check asks again, and checkConnection tells the user of a broker that is down.
         }
-        newTopicsCheck.updateAndReset(NEW_TOPICS_CHECK_MS);
+        growthCheck.updateAndReset(GROWTH_CHECK_MS);
+    }
+
+    private void addNewTopics() {
+        List<String> added = selection
+                .topics()
+                .matching(consumer.listTopics(POLL_TIMEOUT).keySet())
+                .stream()
+                .filter(name -> !topics.contains(name))
+                .toList();
+        if (!added.isEmpty()) {
+            subscribe(added);
+        }
+    }
+
+    private void addNewPartitions() {
+        Set<TopicPartition> present = consumer.assignment();
+        List<TopicPartition> added = topics.stream()
+                .flatMap(topic -> Stream.ofNullable(consumer.partitionsFor(topic, POLL_TIMEOUT)))
+                .flatMap(List::stream)
+                .map(info -> new TopicPartition(info.topic(), info.partition()))
+                .filter(partition -> !present.contains(partition))
+                .toList();
+        if (!added.isEmpty()) {
+            assign(added);
+        }
     }
 
     private void subscribe(List<String> added) {
@@ -216,8 +237,12 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         }
         if (selection.inGroup()) {
             consumer.subscribe(Set.copyOf(topics), this);
-            return;
+        } else {
+            assign(partitions);
         }
+    }
+
+    private void assign(List<TopicPartition> partitions) {
         assigned = true;
         consumer.assign(Stream.concat(consumer.assignment().stream(), partitions.stream())
                 .toList());
@@ -257,7 +282,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private void seekToStart(Collection<TopicPartition> partitions) {
         List<TopicPartition> searched = new ArrayList<>();
         for (TopicPartition partition : partitions) {
-            if (selection.from() instanceof StartPoint.Beginning || newTopics.contains(partition.topic())) {
+            if (selection.from() instanceof StartPoint.Beginning
+                    || partition.partition() >= firstPartitions.getOrDefault(partition.topic(), 0)) {
                 consumer.seekToBeginning(List.of(partition));
             } else {
                 searched.add(partition);

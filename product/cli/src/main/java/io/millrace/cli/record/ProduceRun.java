@@ -54,6 +54,7 @@ final class ProduceRun {
     private final PrintWriter err;
     private final ProgressLine progress;
     private final long startNanos = System.nanoTime();
+    private boolean hasWarnedOfPartition;
     /** By partition. */
     private final Map<Integer, OffsetRange> acknowledged = new TreeMap<>();
 
@@ -199,6 +200,13 @@ final class ProduceRun {
     }
 
     private void send(Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, InputPlace place) {
+        if (next.partition() != null && partitioner != KeyPartitioner.MURMUR2 && !hasWarnedOfPartition) {
+            hasWarnedOfPartition = true;
+            err.println(
+                    "millrace: --partitioner has no effect on records that name their partition. To place them by key, remove"
+                            + " --partition and the field 'partition', or use 'millrace replay'.");
+            err.flush();
+        }
         int size = size(next.key()) + size(next.value());
         int weight = size + size(next.headers()) + RECORD_OVERHEAD_BYTES;
         startSend(place, weight, next.timestamp());

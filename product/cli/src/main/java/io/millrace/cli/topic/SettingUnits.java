@@ -10,7 +10,7 @@ public final class SettingUnits {
     private SettingUnits() {}
 
     /**
-     * Converts the times and sizes of topics and groups to plain numbers. Other settings stay as they are.
+     * Converts the times and sizes to plain numbers. Other settings stay as they are.
      *
      * @throws CliException for an invalid time or size
      */
@@ -21,8 +21,7 @@ public final class SettingUnits {
     }
 
     private static String resolve(String key, String value) {
-        if (!(SettingText.isTime(key) || key.endsWith(".bytes"))
-                || SettingText.key(key).isEmpty()) {
+        if (!SettingText.isTime(key) && !key.endsWith(".bytes")) {
             return value;
         }
         try {

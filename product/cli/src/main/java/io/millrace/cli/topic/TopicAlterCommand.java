@@ -134,6 +134,9 @@ final class TopicAlterCommand extends AdminCommand {
         if (isConfirmed(
                 confirmation,
                 () -> "This changes the replication factor of topic " + topic + " from " + present + " to " + factor
+                        + (factor == 1 && present > 1
+                                ? ". The loss of one disk then loses records, whatever min.insync.replicas is"
+                                : "")
                         + ".\n" + change.text())) {
             change.execute(client, throttleMib, this::printStatus);
             printResult(

@@ -16,6 +16,9 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -67,14 +70,18 @@ final class TopicPurgeCommand extends AdminCommand {
                 .mapToLong(each -> Math.max(0, firstKept.getOrDefault(each, 0L) - starts.getOrDefault(each, 0L)))
                 .sum();
         String amount = offsets + (offsets == 1 ? " offset" : " offsets") + " of topic " + topic;
-        if (!isConfirmed(confirmation, () -> change(new TopicUse(admin), amount))) {
+        if (!isConfirmed(confirmation, () -> change(admin, amount))) {
             return;
         }
         deleteRecords(admin, firstKept);
         printResult("Purged " + amount + '.', "topic", topic, "deletedRecords", offsets);
     }
 
-    private String change(TopicUse use, String amount) {
+    private String change(Admin admin, String amount) {
+        if (isOnlyCompacted(admin)) {
+            throw CliException.failed(onlyCompacted());
+        }
+        var use = new TopicUse(admin);
         return "This deletes " + amount + use.place() + " for good." + use.warning(topic);
     }
 
@@ -96,12 +103,27 @@ final class TopicPurgeCommand extends AdminCommand {
                         "Cannot purge topic " + topic + ", because this cluster is a standby. Purge it on the primary.",
                         e);
             }
-            throw CliException.failed(
-                    "Cannot purge topic " + topic
-                            + ", because its cleanup.policy lacks 'delete'. A purge would also delete"
-                            + " the current values of keys. To allow that, run 'millrace config set cleanup.policy=compact,delete"
-                            + " retention.ms=-1 retention.bytes=-1 --topic " + topic + "'.",
-                    e);
+            throw CliException.failed(onlyCompacted(), e);
+        }
+    }
+
+    private String onlyCompacted() {
+        return "Cannot purge topic " + topic
+                + ", because its cleanup.policy lacks 'delete'. A purge would also delete"
+                + " the current values of keys. To allow that, run 'millrace config set cleanup.policy=compact,delete"
+                + " retention.ms=-1 retention.bytes=-1 --topic " + topic + "'.";
+    }
+
+    /** False without the permission to read the configuration. */
+    private boolean isOnlyCompacted(Admin admin) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        try {
+            return await(admin.describeConfigs(List.of(resource)).values().get(resource))
+                    .get(TopicConfig.CLEANUP_POLICY_CONFIG)
+                    .value()
+                    .equals(TopicConfig.CLEANUP_POLICY_COMPACT);
+        } catch (AuthorizationException _) {
+            return false;
         }
     }
 }

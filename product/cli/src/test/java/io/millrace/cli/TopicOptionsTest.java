@@ -193,7 +193,7 @@ class TopicOptionsTest {
     void warnsOfAPartitionerThatALineOverrides() throws IOException {
         Path lines = file("placed", "{\"key\":\"a\",\"partition\":0}\n");
 
-        assertThat(commands.run("produce placed --format json --partitioner crc32 --file " + lines))
+        assertThat(commands.run("produce placed --format json --partitioner murmur2 --file " + lines))
                 .contains("--partitioner");
     }
 

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
@@ -90,7 +91,7 @@ public final class ProduceCommand extends CliCommand {
     Integer partition;
 
     @Option(names = "--partitioner", paramLabel = "NAME", description = KeyPartitioner.HELP)
-    KeyPartitioner partitioner = KeyPartitioner.MURMUR2;
+    Optional<KeyPartitioner> partitioner = Optional.empty();
 
     @Option(
             names = "--compression",

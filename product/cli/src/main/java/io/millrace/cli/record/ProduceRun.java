@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.Producer;
@@ -54,7 +55,7 @@ final class ProduceRun {
     private final PrintWriter err;
     private final ProgressLine progress;
     private final long startNanos = System.nanoTime();
-    private boolean hasWarnedOfPartition;
+    private boolean warnsOfPartition;
     /** By partition. */
     private final Map<Integer, OffsetRange> acknowledged = new TreeMap<>();
 
@@ -77,9 +78,10 @@ final class ProduceRun {
         }
     }
 
-    ProduceRun(String topic, KeyPartitioner partitioner, boolean json, PrintWriter out, PrintWriter err) {
+    ProduceRun(String topic, Optional<KeyPartitioner> partitioner, boolean json, PrintWriter out, PrintWriter err) {
         this.topic = topic;
-        this.partitioner = partitioner;
+        this.partitioner = partitioner.orElse(KeyPartitioner.MURMUR2);
+        this.warnsOfPartition = partitioner.isPresent();
         this.json = json;
         this.out = out;
         this.err = err;
@@ -200,8 +202,8 @@ final class ProduceRun {
     }
 
     private void send(Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, InputPlace place) {
-        if (next.partition() != null && partitioner != KeyPartitioner.MURMUR2 && !hasWarnedOfPartition) {
-            hasWarnedOfPartition = true;
+        if (next.partition() != null && warnsOfPartition) {
+            warnsOfPartition = false;
             err.println(
                     "millrace: --partitioner has no effect on records that name their partition. To place them by key, remove"
                             + " --partition and the field 'partition', or use 'millrace replay'.");

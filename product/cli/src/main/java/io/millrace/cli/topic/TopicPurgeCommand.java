@@ -6,6 +6,8 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.LogOffsets;
+import io.millrace.metadata.InternalTopics;
+import io.millrace.protocol.connector.ConnectTopics;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
 import java.util.List;
@@ -108,6 +110,9 @@ final class TopicPurgeCommand extends AdminCommand {
     }
 
     private String onlyCompacted() {
+        if (InternalTopics.isReserved(topic) || topic.startsWith(ConnectTopics.PREFIX)) {
+            return "Cannot purge topic " + topic + ", because it holds the state of the cluster.";
+        }
         return "Cannot purge topic " + topic
                 + ", because its cleanup.policy lacks 'delete'. A purge would also delete"
                 + " the current values of keys. To allow that, run 'millrace config set cleanup.policy=compact,delete"

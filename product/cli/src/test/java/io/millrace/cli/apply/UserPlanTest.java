@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UserPlanTest {
     private final Path directory;
@@ -165,6 +166,30 @@ class UserPlanTest {
                 .asString()
                 .contains("would lose Alter");
         assertThat(shared.plan("userGroups: {oncall: [web]}", false).problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{prefixes: [pay.], acls: [], topics: {}}",
+                "{prefixes: [pay.], userGroups: {pay: [other]}, topics: {}}",
+                "acls: [{principal: 'Group:pay', cluster: true, operations: alter, access: deny}]",
+                "{prefixes: '*', acls: [{principal: 'User:ops', cluster: true, operations: alter, host: 127.0.0.2}]}"
+            })
+    void refusesAPlanThatItsOwnLoginCouldNotFinish(String file) {
+        ModelCluster shared = ModelCluster.of("""
+                topics: {pay.old: {}}
+                userGroups: {pay: [ops]}
+                acls:
+                  - {principal: "User:ops", cluster: true, operations: alter}
+                  - {principal: "Group:pay", role: owner, prefix: pay.}
+                """);
+        shared.logins = new Logins(Optional.of("ops"), Set.of(), Optional.empty());
+
+        assertThat(shared.plan(file, file.contains("prefixes")).problems())
+                .singleElement()
+                .asString()
+                .contains("could not finish");
     }
 
     @Test

@@ -121,6 +121,9 @@ final class JsonSchemaMapping {
             return !ownKeywordsAddNothing(part, MissingNode.getInstance())
                     || !conditions(part).allMatch(each -> addsNothing(each, MissingNode.getInstance()));
         }
+        if (!addsNothing(part.path("contains"), MissingNode.getInstance())) {
+            return true;
+        }
         JsonNode declared = part.path("properties");
         return (part.has("items") || !declared.isEmpty())
                 && (describesOthers(part) || !conditions(part).allMatch(each -> addsNothing(each, declared)));
@@ -153,6 +156,7 @@ final class JsonSchemaMapping {
 
     private static boolean ownKeywordsAddNothing(JsonNode part, JsonNode declared) {
         return !part.has("items")
+                && !part.has("contains")
                 && !part.has("prefixItems")
                 && !describesOthers(part)
                 && (part.isArray() ? part : part.path("required"))
@@ -246,12 +250,16 @@ final class JsonSchemaMapping {
         return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
     }
 
+    /** The default of the later branch counts, which is that of the child. */
     private static Schema forBoth(Schema one, Schema other) {
         boolean isSimple = one.type().isPrimitive() && one.type() != Schema.Type.BYTES;
         if (!one.equals(other) && !(isSimple && one.type() == other.type())) {
             return JSON_TEXT;
         }
-        return one.isOptional() && !other.isOptional() ? other : one;
+        Schema stricter = one.isOptional() && !other.isOptional() ? other : one;
+        return other.defaultValue() == null || one.equals(other)
+                ? stricter
+                : ConnectValues.withDefault(stricter, other.defaultValue());
     }
 
     private static boolean isObject(JsonNode part) {

@@ -152,6 +152,20 @@ class JsonSchemaConverterTest extends ConverterContract {
     }
 
     @Test
+    void takesTheDefaultOfTheChildAndKeepsWhatOnlyContainsDeclares() throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, """
+                {"allOf": [{"type": "object", "properties": {"k": {"type": "string", "default": "base"}}},
+                           {"properties": {"k": {"type": "string", "default": "child"},
+                            "p": {"type": "array", "items": {"type": "object", "properties": {"c": {}}}, "contains": {"properties": {"a": {}}}}}}]}""");
+
+        var row =
+                (Struct) read(framed(schema, "{\"p\": [{\"a\": 1, \"c\": 2}]}")).value();
+
+        assertThat(row.get("k")).isEqualTo("child");
+        assertThat(row.getString("p")).isEqualTo("[{\"a\":1,\"c\":2}]");
+    }
+
+    @Test
     void keepsTheDeepPartsOfEntitiesThatReferToEachOtherAsText() throws IOException {
         String entities = IntStream.range(0, 20)
                 .mapToObj(entity -> IntStream.range(1, 5)

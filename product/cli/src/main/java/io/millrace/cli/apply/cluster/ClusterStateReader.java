@@ -84,8 +84,10 @@ public final class ClusterStateReader {
         }
         Map<String, String> brokerConfig = brokerConfig(brokers.iterator().next());
         readAcls();
-        boolean mayLoseAccess =
-                login.isPresent() && (prefixes.has(Section.ACLS) || needs(Section.USER_GROUPS, wanted.userGroups()));
+        boolean mayLoseAccess = login.isPresent()
+                && (prefixes.has(Section.ACLS)
+                        || !wanted.acls().isEmpty()
+                        || needs(Section.USER_GROUPS, wanted.userGroups()));
         if (mayLoseAccess
                 || !wanted.acls().isEmpty()
                 || needs(Section.USER_GROUPS, wanted.userGroups())

@@ -2,12 +2,16 @@ package io.millrace.cli.apply.plan;
 
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 
-/** Refuses a plan after which the login of the command may no longer change access. It could neither finish nor undo that plan. */
+/** Refuses a plan after which the login of the command may no longer change access, or make the later deletions. It could not finish. */
 final class OwnAccess {
     private final PlanDraft draft;
     private final String user;
@@ -31,18 +35,25 @@ final class OwnAccess {
         draft.cluster
                 .logins()
                 .own()
-                .map(user -> new OwnAccess(draft, user))
-                .filter(OwnAccess::mayAlterCluster)
-                .ifPresent(access -> access.follow(changes));
+                .ifPresent(user -> new OwnAccess(draft, user).follow(changes, new OwnAccess(draft, user)));
     }
 
-    private void follow(List<Change> changes) {
+    private void follow(List<Change> changes, OwnAccess atStart) {
         for (Change change : changes) {
-            if (apply(change) && !mayAlterCluster()) {
+            boolean changesAccess = apply(change);
+            Optional<String> lost = Optional.empty();
+            if (changesAccess && atStart.mayAlterCluster() && !mayAlterCluster()) {
+                lost = Optional.of("Alter on the cluster");
+            } else if (change.request() instanceof ChangeRequest.DeleteTopic
+                    && atStart.mayDelete(change)
+                    && !mayDelete(change)) {
+                lost = Optional.of("the permission to delete this topic");
+            }
+            if (lost.isPresent()) {
                 draft.problem(
                         change.id(),
-                        "This command logs in as " + user
-                                + ", who would lose Alter on the cluster, so it could not finish."
+                        "This command logs in as " + user + ", who would lose " + lost.get()
+                                + ", so it could not finish."
                                 + " Keep that access in the files, or log in as another user.");
                 return;
             }
@@ -62,12 +73,24 @@ final class OwnAccess {
     }
 
     private boolean mayAlterCluster() {
+        return allows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    }
+
+    private boolean mayDelete(Change topic) {
+        return allows(AclOperation.DELETE, ResourceType.TOPIC, topic.id().name());
+    }
+
+    /** The command does not know its own address, so an ACL for one host can deny, but not allow. */
+    private boolean allows(AclOperation operation, ResourceType type, String name) {
+        var resource = new ResourcePatternFilter(type, name, PatternType.MATCH);
+        List<AclBinding> own = acls.stream()
+                .filter(acl -> principals.contains(acl.entry().principal())
+                        && List.of(operation, AclOperation.ALL)
+                                .contains(acl.entry().operation())
+                        && resource.matches(acl.pattern()))
+                .toList();
         return principals.stream().anyMatch(draft.cluster.logins().superUsers()::contains)
-                || acls.stream()
-                        .anyMatch(acl -> acl.pattern().resourceType() == ResourceType.CLUSTER
-                                && Set.of(AclOperation.ALTER, AclOperation.ALL)
-                                        .contains(acl.entry().operation())
-                                && principals.contains(acl.entry().principal())
-                                && !AccessPlanner.denies(acl));
+                || (own.stream().noneMatch(AccessPlanner::denies)
+                        && own.stream().anyMatch(acl -> acl.entry().host().equals("*")));
     }
 }

@@ -11,6 +11,7 @@ import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
@@ -30,6 +31,7 @@ import picocli.CommandLine.Option;
 final class StandbyPromoteCommand extends StandbySubcommand {
     private static final long POLL_MS = 100;
     private static final long LAG_MS_MAX = 30_000;
+    private static final long START_NANOS = TimeUnit.SECONDS.toNanos(20);
     private static final long CATCH_UP_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     @Option(
@@ -42,7 +44,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
 
     @Override
     int run(ClusterAdmin admin, Map<String, Object> properties) {
-        StandbyStatus status = isForced ? status(admin) : statusAfterCatchingUp(admin);
+        StandbyStatus status = isForced ? statusAfterStart(admin) : statusAfterCatchingUp(admin);
         if (status.state().equals(StandbyStatus.NONE)) {
             printResult("This cluster is no standby, so its topics take records.", "promoted", false);
             return ExitCode.DONE;
@@ -52,7 +54,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
             status.topics().stream()
                     .filter(topic ->
                             !topic.problem().isEmpty() && !topic.state().equals(StandbyStatus.DELETED))
-                    .forEach(topic -> err().println(topic.name() + " is not up to date. " + topic.problem()));
+                    .forEach(topic -> err().println(topic.name() + ": " + topic.problem()));
             groupsBehind(status).ifPresent(err()::println);
             err().flush();
         } else if (!status.state().equals(StandbyStatus.PROMOTING) && hasStopped(status)) {
@@ -87,11 +89,24 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         return ExitCode.DONE;
     }
 
+    /** A standby that has just started needs its coordinator to know what it can lose. */
+    private StandbyStatus statusAfterStart(ClusterAdmin admin) {
+        return awaitStatus(
+                admin,
+                START_NANOS,
+                status -> status.state().equals(StandbyStatus.STARTING) && status.lagMs() == StandbyStatus.UNKNOWN);
+    }
+
     /** Gives a standby that has just started some seconds, and also groups whose members have just left. */
     private StandbyStatus statusAfterCatchingUp(ClusterAdmin admin) {
-        long endNanos = System.nanoTime() + CATCH_UP_NANOS;
+        return awaitStatus(
+                admin, CATCH_UP_NANOS, status -> (isBehind(status) || lacksOffsets(status)) && !hasStopped(status));
+    }
+
+    private static StandbyStatus awaitStatus(ClusterAdmin admin, long waitNanos, Predicate<StandbyStatus> waits) {
+        long endNanos = System.nanoTime() + waitNanos;
         StandbyStatus status = status(admin);
-        while ((isBehind(status) || lacksOffsets(status)) && !hasStopped(status) && System.nanoTime() - endNanos < 0) {
+        while (waits.test(status) && System.nanoTime() - endNanos < 0) {
             Utils.sleep(POLL_MS);
             status = status(admin);
         }

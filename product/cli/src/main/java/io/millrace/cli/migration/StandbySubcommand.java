@@ -52,13 +52,14 @@ abstract class StandbySubcommand extends ResultCommand {
                         List.of())
                 .atRisk();
         String records = atRisk == StandbyStatus.UNKNOWN
-                ? "A forced promotion can lose"
+                ? "A forced promotion can lose the transactions that were open, and"
                 : String.format(
                         Locale.ROOT,
                         "A forced promotion can lose %,d records that the primary had at the last contact, and",
                         atRisk);
         if (status.lagMs() == StandbyStatus.UNKNOWN) {
-            return status.topics().isEmpty() && status.state().equals(StandbyStatus.STARTING)
+            return status.topics().equals(status.stoppedTopics())
+                            && status.state().equals(StandbyStatus.STARTING)
                     ? "The standby is starting, and does not know yet what a forced promotion can lose."
                     : "The first copy is not complete, so a forced promotion can lose any record.";
         }

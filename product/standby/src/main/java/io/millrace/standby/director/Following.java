@@ -18,9 +18,9 @@ import io.millrace.migration.schemas.SchemaImport;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.standby.director.CutRequest.Taken;
+import io.millrace.standby.operation.CopyNote;
 import io.millrace.standby.operation.CopyProgress;
 import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
-import io.millrace.standby.operation.StoredStop;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -70,7 +70,7 @@ final class Following {
     private Map<TopicPartition, Long> ownEnds = Map.of();
     private Set<String> stopped = Set.of();
 
-    /** Until then, the rows have the stops that are stored, and so has the status that the first round reads. */
+    /** Until then, the rows are those that are stored, also in the status that the first round reads. */
     private boolean hasMeasured;
 
     private long completeIntervalMs = COMPLETE_INTERVAL_MS_MAX;
@@ -171,27 +171,11 @@ final class Following {
                 .toList();
         stopped = found.stream().map(StandbyStatus.Topic::name).collect(Collectors.toSet());
         if (hasMeasured) {
-            storeStops(found);
+            Map<String, StandbyStatus.Topic> rows = new HashMap<>();
+            Stream.concat(rows().stream(), found.stream()).forEach(row -> rows.put(row.name(), row));
+            clusters.change(StoredRows.changes(clusters.metadata.image(), rows));
         }
         hasMeasured = true;
-    }
-
-    /** A promotion has to name the stopped topics, also if this cluster restarts after the loss of the primary. */
-    private void storeStops(List<StandbyStatus.Topic> found) {
-        ClusterImage image = clusters.metadata.image();
-        Map<String, String> reasons = found.stream()
-                .filter(topic -> topic.state().equals(StandbyStatus.STOPPED))
-                .collect(
-                        Collectors.toMap(StandbyStatus.Topic::name, StandbyStatus.Topic::problem, (first, _) -> first));
-        List<ConfigChange> changes = new ArrayList<>();
-        for (TopicImage topic : Clusters.marked(image, CopyMark::isCopy)) {
-            StoredStop stored = StoredStop.lastSeen(topic.name());
-            String reason = reasons.get(topic.name());
-            if (stored.reason(image).isPresent() == (reason == null)) {
-                changes.add(reason == null ? stored.remove() : stored.store(reason));
-            }
-        }
-        clusters.change(changes);
     }
 
     /** Returns empty while the cut is on its way, and if the primary has partitions that the cut lacks, because its transactions may have records there. */
@@ -226,7 +210,7 @@ final class Following {
         }
         saved.save(ends, awaited.timeMs());
         stableOffsets.putAll(Maps.filterKeys(awaited.stable(), ends::containsKey));
-        noteComplete(image, awaited.timeMs());
+        noteComplete(image, awaited.timeMs(), ends.keySet());
         groups = awaited.cut().groups().stream()
                 .filter(group -> !group.name().equals(SavedCut.GROUP))
                 .map(group -> new GroupPositions(
@@ -251,14 +235,21 @@ final class Following {
     }
 
     /** The leaders need this time after a restart, to know whether they can have missed tombstones. */
-    private void noteComplete(ClusterImage image, long timeMs) {
+    private void noteComplete(ClusterImage image, long timeMs, Set<TopicPartition> covered) {
         CopyProgress stored = clusters.progress();
-        if (timeMs - stored.completeMs() > completeIntervalMs
-                && stopped.stream()
-                        .noneMatch(name -> StandbyMarks.of(image, name).isCopy()
-                                && !topics.exceptions().containsKey(name))) {
-            clusters.submit(stored.completeAt(timeMs).store());
+        if (timeMs - stored.completeMs() <= completeIntervalMs) {
+            return;
         }
+        List<ConfigChange> changes = new ArrayList<>();
+        for (TopicImage topic : Clusters.marked(image, CopyMark::isCopy)) {
+            CopyNote own = CopyNote.completeMs(topic.name());
+            boolean isCovered = covered.contains(new TopicPartition(topic.name(), 0));
+            if (isCovered == own.read(image).isPresent()) {
+                changes.add(isCovered ? own.remove() : own.store(Long.toString(stored.completeMs())));
+            }
+        }
+        clusters.change(changes);
+        clusters.submit(stored.completeAt(timeMs).store());
     }
 
     /** Deletes the offsets in these partitions that the primary had, and lacks in the last cut. Until a switch, they stay in case of a mistake. */
@@ -297,14 +288,25 @@ final class Following {
         Map<String, StandbyStatus.Topic> rows = new TreeMap<>(topics.exceptions());
         Clusters.marked(image, CopyMark::isReadOnly)
                 .forEach(topic -> rows.putIfAbsent(topic.name(), row(image, topic)));
+        if (!hasMeasured) {
+            StoredRows.read(image)
+                    .forEach(stored -> rows.merge(
+                            stored.name(),
+                            stored,
+                            (fresh, _) -> stored.state().equals(StandbyStatus.FOLLOWING)
+                                    ? new StandbyStatus.Topic(
+                                            fresh.name(),
+                                            fresh.state(),
+                                            fresh.lag(),
+                                            fresh.atRisk(),
+                                            fresh.problem(),
+                                            stored.heldBack())
+                                    : stored));
+        }
         return List.copyOf(rows.values());
     }
 
     private StandbyStatus.Topic row(ClusterImage image, TopicImage topic) {
-        Optional<String> storedStop = StoredStop.lastSeen(topic.name()).reason(image);
-        if (!hasMeasured && storedStop.isPresent()) {
-            return StandbyStatus.Topic.stopped(topic.name(), storedStop.get());
-        }
         CopyMark mark = StandbyMarks.of(image, topic.name());
         String problem = isUploadedBeyondCut(image, topic, mark)
                 ? "Its latest records are in the bucket, where a forced promotion cannot remove them. Their transactions would be visible in part."

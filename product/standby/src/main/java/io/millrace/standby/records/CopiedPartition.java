@@ -1,5 +1,6 @@
 package io.millrace.standby.records;
 
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.migration.MigrationException;
@@ -15,8 +16,8 @@ import io.millrace.replication.follower.ReplicaId;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
+import io.millrace.standby.operation.CopyNote;
 import io.millrace.standby.operation.CopyProgress;
-import io.millrace.standby.operation.StoredStop;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;
@@ -52,7 +53,7 @@ final class CopiedPartition {
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
     private static final long STOPPED_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final String ADVICE =
-            " The copy is kept. To use it, promote this cluster. To copy the topic again, delete it here.";
+            " The copy is kept, also in a promotion. To copy the topic again, delete it here.";
     private static final CompletableFuture<Errors> NO_APPEND = CompletableFuture.completedFuture(Errors.NONE);
 
     private final Partition partition;
@@ -154,14 +155,22 @@ final class CopiedPartition {
 
     /** Repeats the attempt to store the reason. A later change of the primary's settings would hide it. */
     private boolean staysStopped() {
-        StoredStop stored = StoredStop.lasting(name());
-        Optional<String> known = stored.reason(metadata.image());
+        CopyNote stored = CopyNote.lastingStop(name());
+        Optional<String> known = stored.read(metadata.image());
         if (known.isEmpty() && lastingStop.isPresent()) {
             var _ = metadata.submit(new MetadataCommand.ChangeConfigs(List.of(stored.store(lastingStop.get()))));
         }
         Optional<String> reason = known.or(() -> lastingStop);
         reason.ifPresent(this::stop);
         return reason.isPresent();
+    }
+
+    private long storedCompleteMs() {
+        ClusterImage image = metadata.image();
+        return CopyNote.completeMs(name().topic())
+                .read(image)
+                .map(Long::valueOf)
+                .orElseGet(() -> CopyProgress.of(image, primaryId).completeMs());
     }
 
     private long ownTombstoneMs() {
@@ -296,12 +305,7 @@ final class CopiedPartition {
         long keptMs = Math.min(ownMs, ofPrimary.orElse(ownMs));
         long nowMs = System.currentTimeMillis();
         return (ofPrimary.isPresent() || mayBeCompacted())
-                && nowMs
-                                - Math.max(
-                                        completeMs,
-                                        CopyProgress.of(metadata.image(), primaryId)
-                                                .completeMs())
-                        >= keptMs / 2
+                && nowMs - Math.max(completeMs, storedCompleteMs()) >= keptMs / 2
                 && OutdatedLog.hasOldEnd(log(), nowMs, keptMs);
     }
 

@@ -319,7 +319,7 @@ class StandbyAbsenceIT {
         }
     }
 
-    /** Neither a longer time for tombstones nor a restart without the primary hides the stop. */
+    /** Neither a longer time for tombstones nor a restart without the primary hides a stop or a delayed change. */
     private static void staysStopped(Region primary, Region standby) {
         primary.millrace("config", "set", "--topic", "shorter", "delete.retention.ms=1d")
                 .assertSucceeded();
@@ -332,10 +332,21 @@ class StandbyAbsenceIT {
         standby.startAgain();
         standby.awaitStatus(": following", "shorter: Partition 0: The primary has compacted");
 
+        primary.millrace("config", "set", "--topic", "harmless", "retention.ms=1h")
+                .assertSucceeded();
+        Awaitility.await()
+                .atMost(Region.LIMIT)
+                .until(() -> standby.status().toString().contains("retention.ms=3600000"));
         primary.kill();
         standby.kill();
         standby.startAgain();
-        standby.awaitStatus("shorter: Partition 0: The primary has compacted");
+        assertThat(standby.millrace("standby", "promote", "--force")
+                        .assertSucceeded()
+                        .err())
+                .contains(
+                        "shorter: Partition 0: The primary has compacted",
+                        "retention.ms=3600000",
+                        "transactions that were open");
     }
 
     @ParameterizedTest

@@ -96,7 +96,33 @@ public final class VoterPlan {
     }
 
     private Optional<List<QuorumMember>> next() {
-        return removeListeners().or(this::addVoter).or(this::removeVoter).or(this::spreadOverRacks);
+        return removeListeners()
+                .or(this::addVoter)
+                .or(this::removeVoter)
+                .or(this::spreadOverRacks)
+                .or(this::removeSurplusVoter);
+    }
+
+    /** A lost voter can return between the two steps of its replacement. An even number needs a larger majority, and tolerates no more. */
+    private Optional<List<QuorumMember>> removeSurplusVoter() {
+        List<Candidate> voters = reachableVoters();
+        int count = members.size();
+        if (voters.size() < count || count <= Math.max(targetVoters(), MIN_VOTERS_FOR_A_FAILURE) || count % 2 != 0) {
+            return Optional.empty();
+        }
+        return inMostCrowdedRack(voters).map(surplus -> without(surplus.peer()));
+    }
+
+    private List<Candidate> reachableVoters() {
+        return members.stream()
+                .flatMap(member -> candidate(member).stream())
+                .filter(Candidate::isReachable)
+                .toList();
+    }
+
+    private Optional<Candidate> inMostCrowdedRack(List<Candidate> voters) {
+        return voters.stream()
+                .max(Comparator.comparingLong(this::votersInSameRack).thenComparing(Candidate::peer));
     }
 
     /** A group has listeners from the time before its feature level was raised. */
@@ -123,16 +149,12 @@ public final class VoterPlan {
      * waits while any voter is away, because the quorum tolerates less during the exchange.
      */
     private Optional<List<QuorumMember>> spreadOverRacks() {
-        List<Candidate> voters = members.stream()
-                .flatMap(member -> candidate(member).stream())
-                .filter(Candidate::isReachable)
-                .toList();
+        List<Candidate> voters = reachableVoters();
         int target = targetVoters();
         if (voters.size() < members.size() || !canSurviveAnyRack(racks(), target)) {
             return Optional.empty();
         }
-        return voters.stream()
-                .max(Comparator.comparingLong(this::votersInSameRack).thenComparing(Candidate::peer))
+        return inMostCrowdedRack(voters)
                 .filter(crowded -> votersInSameRack(crowded) > minority(Math.min(voters.size(), target)))
                 .flatMap(crowded -> voters.size() > target
                         ? Optional.of(without(crowded.peer()))

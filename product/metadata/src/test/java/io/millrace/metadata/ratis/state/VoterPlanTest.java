@@ -123,6 +123,10 @@ class VoterPlanTest {
         List<QuorumMember> withReplacement = VoterPlan.next(four, candidates).orElseThrow();
         assertThat(voters(withReplacement)).containsExactlyInAnyOrder("1", "2", "3", "4");
         assertThat(voters(planned(four, candidates))).containsExactlyInAnyOrder("2", "3", "4");
+
+        assertThat(voters(planned(withReplacement, brokersUpTo(4))))
+                .as("the lost voter has returned between the two steps")
+                .containsExactlyInAnyOrder("1", "2", "3");
     }
 
     @Test

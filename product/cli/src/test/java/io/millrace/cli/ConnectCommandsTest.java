@@ -585,34 +585,34 @@ class ConnectCommandsTest {
 
     @Test
     void countsTheLagOfASinkWithoutOffsetsUnlessItStartsAtTheEnd() throws Exception {
-        root.run("topic create skipped unread");
-        target("skipped");
-        target("unread");
-        produce("skipped", "a");
+        root.run("topic create at-end rewound");
+        target("at-end");
+        target("rewound");
+        produce("at-end", "a");
         root.run("connector create "
                 + sink(
-                        "skipped",
+                        "at-end",
                         "consumer.override.auto.offset.reset",
                         "latest",
                         "commits",
                         "false",
                         "millrace.stall.ms",
                         "1"));
-        produce("unread", "a");
-        root.run("connector create " + sink("unread"));
-        eventually(() -> assertThat(root.run("connector list")).containsPattern("unread +sink +running"));
+        produce("rewound", "a");
+        root.run("connector create " + sink("rewound"));
+        eventually(() -> assertThat(root.run("connector list")).containsPattern("rewound +sink +running"));
 
-        root.run("connector stop unread");
-        eventually(() -> root.run("connector reset unread"));
+        root.run("connector stop rewound");
+        eventually(() -> root.run("connector reset rewound"));
 
         eventually(() -> assertThat(root.run("connector list"))
-                .containsPattern("unread +sink +stopped +\\S+ +1\\b")
-                .containsPattern("skipped +sink +running"));
+                .containsPattern("rewound +sink +stopped +\\S+ +1\\b")
+                .containsPattern("at-end +sink +running"));
         assertThat(root.run(ExitCode.FAILED, "group describe millrace-connect")).contains("millrace connector list");
-        produce("skipped", "b");
-        eventually(() -> assertThat(root.run("connector list")).containsPattern("skipped +sink +stalled"));
-        root.run("connector delete skipped");
-        root.run("connector delete unread");
+        produce("at-end", "b");
+        eventually(() -> assertThat(root.run("connector list")).containsPattern("at-end +sink +stalled"));
+        root.run("connector delete at-end");
+        root.run("connector delete rewound");
     }
 
     /** Each worker has a task, so the leader also learns of the other one. */

@@ -66,7 +66,7 @@ class DesiredFilesTest {
             quotas:/  - {user: a, connections: 1}                | :2: An ip has only the limit
             limits:/  a.*: {groups: 1}                           | :2: The prefix 'a.*' is no pattern
             limits:/  a.:/    retention.ms: 1d                   | :3: retention.ms is a setting of topics
-            limits:/  a.:/    stored.bytes: 1.5T                 | :3: Invalid value '1.5T' for stored.bytes
+            limits:/  a.:/    stored.bytes: 1.5T                 | :3: The limit stored.bytes needs a value like 50G, not '1.5T'
             limits:/  a.:/    max.retention.ms: -1               | :3: The limit max.retention.ms must be
             limits:/  a.: {min.segment.ms: 2d, max.segment.ms: 1d} | :2: The prefix 'a.' would have
             schemas:/  s:/    file: missing.avsc                 | :3: The file

@@ -143,7 +143,8 @@ public final class CommandErrors {
         return "No response from the broker: " + message
                 + ". Check that the broker is running, that this machine can reach the address it"
                 + " advertises, and that security.protocol and login (--client-config) match its"
-                + " listener. --timeout SECONDS waits longer.";
+                + " listener. --timeout SECONDS waits longer. If other commands work, a coordinator may lack"
+                + " in-sync replicas, which 'millrace doctor' shows.";
     }
 
     private static CliException failure(int exitCode, Throwable cause, String message) {

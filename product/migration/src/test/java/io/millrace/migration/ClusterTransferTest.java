@@ -245,6 +245,7 @@ class ClusterTransferTest {
     void saysThatABackupHasConnectorsAndThatARestoreBringsThemBack(@TempDir Path directory) throws Exception {
         try (var source = new MigrationBroker(directory.resolve("source"), Map.of());
                 var target = new MigrationBroker(directory.resolve("target"), Map.of())) {
+            source.create("__millrace_connect_configs", 1, Map.of());
             source.produce("__millrace_connect_configs", "password");
             var without = new TopicSelection(List.of(), List.of("__millrace_connect_*"));
 

@@ -125,6 +125,9 @@ final class JsonSchemaMapping {
             return true;
         }
         JsonNode declared = part.path("properties");
+        if (!part.has("type") && !ownKeywordsAddNothing(part, MissingNode.getInstance())) {
+            return true; // beside oneOf or anyOf
+        }
         return (part.has("items") || !declared.isEmpty())
                 && (describesOthers(part) || !conditions(part).allMatch(each -> addsNothing(each, declared)));
     }
@@ -220,7 +223,13 @@ final class JsonSchemaMapping {
                         Stream.of(own).filter(_ -> !addsNothing(own, MissingNode.getInstance())))
                 .toList();
         if (branches.size() == 1 && !isPlain(branches.getFirst())) {
-            return map(document, branches.getFirst(), isOptional);
+            return part.path("allOf")
+                    .valueStream()
+                    .map(branch -> branch.path("default"))
+                    .reduce(
+                            map(document, branches.getFirst(), isOptional),
+                            JsonSchemaMapping::withDefault,
+                            (_, last) -> last);
         }
         Map<String, Schema> fields = new LinkedHashMap<>();
         Map<String, Schema> onlyRestricted = new LinkedHashMap<>();
@@ -242,12 +251,23 @@ final class JsonSchemaMapping {
             }
         }
         onlyRestricted.forEach(fields::putIfAbsent);
+        fields.replaceAll((name, schema) -> withLastDefault(schema, part, name));
         if (fields.isEmpty() || !(isObject || branches.stream().anyMatch(branch -> !isPlain(branch)))) {
             return JSON_TEXT;
         }
         SchemaBuilder struct = SchemaBuilder.struct();
         fields.forEach(struct::field);
         return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
+    }
+
+    /** A child often overrides a default without repeating the type. */
+    private static Schema withLastDefault(Schema schema, JsonNode part, String property) {
+        return Stream.concat(part.path("allOf").valueStream(), Stream.of(part))
+                .map(branch -> branch.path("properties").path(property).path("default"))
+                .filter(value -> !value.isMissingNode())
+                .reduce((_, later) -> later)
+                .map(value -> withDefault(schema, value))
+                .orElse(schema);
     }
 
     /** The default of the later branch counts, which is that of the child. */

@@ -80,6 +80,8 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'type': 'object', 'properties': {'x': {}}, 'additionalProperties': {'type': 'integer'}",
                 "'type': 'object', 'properties': {'x': {}}, 'required': ['y']",
                 "'type': 'object', 'properties': {}",
+                "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'required': ['y']",
+                "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'patternProperties': {'^y': {'type': 'integer'}}",
                 "'$schema': 'https://json-schema.org/draft/2020-12/schema', 'allOf': [{'$dynamicRef': '#b'}, {'type': 'object', 'properties': {'x': {}}}], '$defs': {'b': {'$dynamicAnchor': 'b', 'properties': {'y': {}}}}",
                 "'allOf': [{'type': 'object', 'properties': {'x': {}}}], 'properties': {'y': {}}",
                 "'allOf': [{'type': 'object', 'properties': {'x': {}}}, {'properties': {'y': {}}}]",
@@ -163,6 +165,24 @@ class JsonSchemaConverterTest extends ConverterContract {
 
         assertThat(row.get("k")).isEqualTo("child");
         assertThat(row.getString("p")).isEqualTo("[{\"a\":1,\"c\":2}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'default': 'child'}",
+                "{'enum': ['child'], 'default': 'child'}",
+                "{'anyOf': [{'type': 'string'}, {'type': 'null'}], 'default': 'child'}"
+            })
+    void takesTheDefaultOfAChildWithoutAType(String child) throws IOException {
+        String text =
+                "{'allOf': [{'type': 'object', 'properties': {'k': {'type': 'string', 'default': 'base'}}}, {'properties': {'k': "
+                        + child + "}}]}";
+
+        var row = (Struct) read(framed(new SchemaSource(SchemaType.JSON, text.replace('\'', '"')), "{}"))
+                .value();
+
+        assertThat(row.get("k")).isEqualTo("child");
     }
 
     @Test

@@ -81,7 +81,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         printResult(
                 "This cluster is promoted. "
                         + (isForced
-                                ? "When the old primary returns, run 'millrace standby create --from THIS-CLUSTER --rewind"
+                                ? "Its copies are now ordinary topics, which it keeps. When the old primary returns, run 'millrace standby create --from THIS-CLUSTER --rewind"
                                         + options(status.selection()) + "' there."
                                 : status.primaryAddress() + " is now its standby."),
                 "promoted",

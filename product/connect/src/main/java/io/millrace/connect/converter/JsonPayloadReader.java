@@ -60,6 +60,9 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
         if (json.isMissingNode() && schema.defaultValue() != null) {
             return schema.defaultValue();
         }
+        if (json.isNull() && !schema.isOptional()) {
+            throw new DataException("it is null, which its schema does not allow");
+        }
         if (json.isMissingNode() || json.isNull()) {
             return ConnectValues.orDefault(schema, null);
         }

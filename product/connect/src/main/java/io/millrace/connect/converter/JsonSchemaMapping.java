@@ -49,16 +49,21 @@ final class JsonSchemaMapping {
 
     private final Set<JsonNode> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private final String draft;
+    private final boolean isOfConverter;
     private int parts;
     private int depthMax = Integer.MAX_VALUE;
 
-    private JsonSchemaMapping(String draft) {
-        this.draft = draft;
+    /** A part of a schema, and the document of the references within it. */
+    private record Target(JsonNode document, JsonNode part) {}
+
+    private JsonSchemaMapping(JsonNode root) {
+        this.draft = root.path("$schema").asText();
+        this.isOfConverter = root.findValue(JsonPayloadWriter.INDEX) != null;
     }
 
     static Schema of(SchemaText text) throws InvalidSchemaException {
         JsonNode document = SchemaJson.read(JsonPayloadReader.EXACT, text.text());
-        var mapping = new JsonSchemaMapping(document.path("$schema").asText());
+        var mapping = new JsonSchemaMapping(document);
         for (SchemaText.Import each : text.imports()) {
             mapping.imports.put(each.name(), SchemaJson.read(JsonPayloadReader.EXACT, each.text()));
             mapping.replacedByImport.put(each.name(), each.replaced());
@@ -107,6 +112,14 @@ final class JsonSchemaMapping {
             schema = typed(document, part, isOptional);
         }
         open.remove(part);
+        // Jackson's generator describes a java.lang.Object as an object without properties.
+        if (!isOfConverter
+                && part.has("properties")
+                && !open.isEmpty()
+                && schema.type() == Schema.Type.STRUCT
+                && schema.fields().isEmpty()) {
+            return JSON_TEXT;
+        }
         // Not each draft applies a type beside a reference, and a float would round large integers.
         boolean mayRound = types(part).contains("integer") && schema.type() == Schema.Type.FLOAT64;
         return mayRound ? JSON_TEXT : withDefault(schema, part.path("default"));
@@ -185,23 +198,33 @@ final class JsonSchemaMapping {
     }
 
     private Schema referenced(JsonNode document, String reference, boolean isOptional) {
+        String file = reference.split("#", 2)[0];
+        if (replaced.contains(file)) {
+            return JSON_TEXT;
+        }
+        Target target = target(document, reference);
+        Set<String> outer = replaced;
+        replaced = replacedByImport.getOrDefault(file, outer);
+        Schema schema = map(target.document, target.part, isOptional);
+        replaced = outer;
+        return schema;
+    }
+
+    /** The part is missing if the reference is no pointer. */
+    private Target target(JsonNode document, String reference) {
         String[] nameAndPointer = reference.split("#", 2);
-        JsonNode target = nameAndPointer[0].isEmpty()
+        JsonNode file = nameAndPointer[0].isEmpty()
                 ? document
                 : imports.getOrDefault(nameAndPointer[0], MissingNode.getInstance());
         String pointer = nameAndPointer.length == 1 ? "" : unescape(nameAndPointer[1]);
-        if ((!pointer.isEmpty() && !pointer.startsWith("/")) || replaced.contains(nameAndPointer[0])) {
-            return JSON_TEXT;
+        if (!pointer.isEmpty() && !pointer.startsWith("/")) {
+            return new Target(file, MissingNode.getInstance());
         }
-        JsonNode enclosing = target;
+        JsonNode enclosing = file;
         for (int end = pointer.indexOf('/', 1); end > 0; end = pointer.indexOf('/', end + 1)) {
-            enclosing = documentOf(target.at(pointer.substring(0, end)), enclosing);
+            enclosing = documentOf(file.at(pointer.substring(0, end)), enclosing);
         }
-        Set<String> outer = replaced;
-        replaced = replacedByImport.getOrDefault(nameAndPointer[0], outer);
-        Schema schema = map(enclosing, target.at(pointer), isOptional);
-        replaced = outer;
-        return schema;
+        return new Target(enclosing, file.at(pointer));
     }
 
     private static String unescape(String fragment) {
@@ -251,7 +274,10 @@ final class JsonSchemaMapping {
             }
         }
         onlyRestricted.forEach(fields::putIfAbsent);
-        fields.replaceAll((name, schema) -> withLastDefault(schema, part, name));
+        Map<String, JsonNode> defaults = new HashMap<>();
+        collectDefaults(document, part, defaults);
+        fields.replaceAll(
+                (name, schema) -> withDefault(schema, defaults.getOrDefault(name, MissingNode.getInstance())));
         if (fields.isEmpty() || !(isObject || branches.stream().anyMatch(branch -> !isPlain(branch)))) {
             return JSON_TEXT;
         }
@@ -260,14 +286,23 @@ final class JsonSchemaMapping {
         return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
     }
 
-    /** A child often overrides a default without repeating the type. */
-    private static Schema withLastDefault(Schema schema, JsonNode part, String property) {
-        return Stream.concat(part.path("allOf").valueStream(), Stream.of(part))
-                .map(branch -> branch.path("properties").path(property).path("default"))
-                .filter(value -> !value.isMissingNode())
-                .reduce((_, later) -> later)
-                .map(value -> withDefault(schema, value))
-                .orElse(schema);
+    /**
+     * Finds the last default of each property. A child often overrides one without repeating the type.
+     *
+     * @param part has been mapped to a struct, so its references have no cycle
+     */
+    private void collectDefaults(JsonNode outer, JsonNode part, Map<String, JsonNode> defaults) {
+        JsonNode document = documentOf(part, outer);
+        if (part.has("$ref")) {
+            Target target = target(document, part.path("$ref").asText());
+            collectDefaults(target.document, target.part, defaults);
+        }
+        part.path("allOf").forEach(branch -> collectDefaults(document, branch, defaults));
+        part.path("properties").forEachEntry((name, property) -> {
+            if (property.has("default")) {
+                defaults.put(name, property.path("default"));
+            }
+        });
     }
 
     /** The default of the later branch counts, which is that of the child. */

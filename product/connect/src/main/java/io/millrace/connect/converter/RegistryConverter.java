@@ -174,8 +174,10 @@ public abstract class RegistryConverter implements Converter {
         }
         try {
             FramedBytes framed = FramedBytes.of(ByteBuffer.wrap(bytes), headers == null ? null : part.idHeader(headers))
-                    .orElseThrow(() -> new DataException("it does not start with a schema id. Set " + part.label()
-                            + ".converter to the converter for its format, such as JsonConverter or StringConverter"));
+                    .orElseThrow(
+                            () -> new DataException(
+                                    "it does not start with a schema id. Set " + part.label()
+                                            + ".converter to the converter for its format, such as JsonConverter or StringConverter. To skip single records of another format, set errors.tolerance=all and errors.deadletterqueue.topic.name, whose topic keeps them"));
             Reading reading = reading(framed.id());
             return reading.reader().read(framed.payload(reading.schema()));
         } catch (IOException | InvalidSchemaException | SchemaMismatchException | DataException e) {

@@ -26,8 +26,10 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.json.JsonConverter;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Kafka's JsonConverter judges the payloads, and the registry's validator judges the schemas. */
@@ -183,6 +185,48 @@ class JsonSchemaConverterTest extends ConverterContract {
                 .value();
 
         assertThat(row.get("k")).isEqualTo("child");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        {'properties': {'k': {'default': null}}} |
+        {'$ref': '#/definitions/child'}          | child
+        """)
+    void childOverridesADefaultWithNullOrThroughAReference(String child, @Nullable String expected) throws IOException {
+        String text =
+                "{'allOf': [{'type': 'object', 'properties': {'k': {'type': ['string', 'null'], 'default': 'base'}}}, "
+                        + child
+                        + "], 'definitions': {'child': {'type': 'object', 'properties': {'k': {'default': 'child'}}}}}";
+
+        var row = (Struct) read(framed(new SchemaSource(SchemaType.JSON, text.replace('\'', '"')), "{}"))
+                .value();
+
+        assertThat(row.get("k")).isEqualTo(expected);
+    }
+
+    @Test
+    void readsJacksonsDescriptionOfAnyValueAsText() throws IOException {
+        String text = """
+            {"type": "object", "properties": {"one": {"$ref": "#/definitions/Object"}, "all": {"type": "object", "additionalProperties": {"$ref": "#/definitions/Object"}}},
+             "definitions": {"Object": {"type": "object", "additionalProperties": false, "properties": {}}}}
+            """;
+
+        var row = (Struct)
+                read(framed(new SchemaSource(SchemaType.JSON, text), "{\"one\": {\"a\": 1}, \"all\": {\"b\": 2}}"))
+                        .value();
+
+        assertThat(row.get("one")).isEqualTo("{\"a\":1}");
+        assertThat(row.get("all")).isEqualTo(Map.of("b", "2"));
+    }
+
+    @Test
+    void doesNotReplaceANullThatIsNotAllowedWithTheDefault() throws IOException {
+        String text = """
+            {"type": "object", "properties": {"currency": {"type": "string", "default": "EUR"}}, "required": ["currency"]}
+            """;
+        byte[] record = framed(new SchemaSource(SchemaType.JSON, text), "{\"currency\": null}");
+
+        assertThatThrownBy(() -> read(record)).hasMessageContainingAll("currency", "it is null");
     }
 
     @Test

@@ -151,7 +151,7 @@ public record ConnectorVerdict(String state, String problem, String action) {
                 FAILED,
                 error.isEmpty() ? "It has failed without a message." : error,
                 refusal.isEmpty()
-                        ? "Repair the cause. The workers restart it at least once a minute."
+                        ? "Repair the cause. The workers restart it at least once a minute, unless it fails again at the same record."
                         : "The workers do not restart it, because " + refusal
                                 + ". Repair the cause, and run 'millrace connector restart " + connector.name() + "'.");
     }

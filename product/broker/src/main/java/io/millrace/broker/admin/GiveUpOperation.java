@@ -5,7 +5,6 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.operation.OperationType.Empty;
 import io.millrace.replication.Replication;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogRepairs;
@@ -20,9 +19,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Gives up damaged offsets of one replica. It fails with RESOURCE_NOT_FOUND if no damaged range lies within the offsets, for example
  * because a last attempt has repaired them.
  */
-public record GiveUpOperation(Replication replication) implements Operation<GiveUpOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("GiveUpOffsets", Request.class, Empty.class);
+public record GiveUpOperation(Replication replication)
+        implements Operation<GiveUpOperation.Request, GiveUpOperation.Result> {
+    public static final OperationType<Request, Result> TYPE =
+            OperationType.json("GiveUpOffsets", Request.class, Result.class);
 
     /** @param force also if a replica that may be intact does not answer */
     public record Request(int broker, String topic, int partition, long firstOffset, long lastOffset, boolean force) {
@@ -35,8 +35,11 @@ public record GiveUpOperation(Replication replication) implements Operation<Give
         }
     }
 
+    /** @param ranges what a last attempt has not repaired. Brokers before 1.2 do not name them */
+    public record Result(List<LogRepairs.Offsets> ranges) {}
+
     @Override
-    public OperationType<Request, Empty> type() {
+    public OperationType<Request, Result> type() {
         return TYPE;
     }
 
@@ -51,7 +54,7 @@ public record GiveUpOperation(Replication replication) implements Operation<Give
     }
 
     @Override
-    public Place<Empty> place(OperationContext context, Request request) {
+    public Place<Result> place(OperationContext context, Request request) {
         return new Place.Broker<>(request.broker());
     }
 
@@ -61,7 +64,7 @@ public record GiveUpOperation(Replication replication) implements Operation<Give
     }
 
     @Override
-    public CompletableFuture<Empty> run(OperationContext context, Request request) {
+    public CompletableFuture<Result> run(OperationContext context, Request request) {
         Partition replica = replication.replicas().partition(request.topic(), request.partition());
         if (replica == null) {
             throw new UnknownTopicOrPartitionException(
@@ -81,7 +84,7 @@ public record GiveUpOperation(Replication replication) implements Operation<Give
                             request.topic(),
                             "partition " + request.partition() + ": damaged offsets " + range + " given up on broker "
                                     + request.broker() + ": " + reason));
-                    return new Empty();
+                    return new Result(ranges);
                 });
     }
 }

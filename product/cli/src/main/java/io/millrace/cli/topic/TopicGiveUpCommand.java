@@ -9,6 +9,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.storage.LogRepairs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -75,9 +76,17 @@ final class TopicGiveUpCommand extends AdminCommand {
         List<Map<String, Object>> ranges = new ArrayList<>();
         try {
             for (DamageRow row : rows) {
-                String state = execute ? giveUp(admin, row) : row.state();
-                table.row(row.partition(), row.firstOffset(), row.lastOffset(), row.broker(), state.replace('_', ' '));
-                ranges.add(fields(row, state));
+                for (RangePart part : execute
+                        ? giveUp(admin, row)
+                        : List.of(new RangePart(row.firstOffset(), row.lastOffset(), row.state()))) {
+                    table.row(
+                            row.partition(),
+                            part.first(),
+                            part.last(),
+                            row.broker(),
+                            part.state().replace('_', ' '));
+                    ranges.add(fields(row, part));
+                }
             }
         } finally {
             if (!json && !ranges.isEmpty()) {
@@ -114,34 +123,37 @@ final class TopicGiveUpCommand extends AdminCommand {
                 .toList();
     }
 
-    private static Map<String, Object> fields(DamageRow row, String state) {
+    private static Map<String, Object> fields(DamageRow row, RangePart part) {
         Map<String, Object> fields = new LinkedHashMap<>();
         fields.put("partition", row.partition());
-        fields.put("firstOffset", row.firstOffset());
-        fields.put("lastOffset", row.lastOffset());
+        fields.put("firstOffset", part.first());
+        fields.put("lastOffset", part.last());
         fields.put("broker", row.broker());
-        fields.put("state", state);
+        fields.put("state", part.state());
         return fields;
     }
 
-    private String giveUp(Admin admin, DamageRow row) {
-        var request = new GiveUpOperation.Request(
-                row.broker(), topic, row.partition(), row.firstOffset(), row.lastOffset(), force);
+    private List<RangePart> giveUp(Admin admin, DamageRow row) {
+        var whole = new LogRepairs.Offsets(row.firstOffset(), row.lastOffset());
+        var request =
+                new GiveUpOperation.Request(row.broker(), topic, row.partition(), whole.first(), whole.last(), force);
+        List<LogRepairs.Offsets> givenUp;
         try {
-            operations(admin).call(GiveUpOperation.TYPE, request);
-            return "given_up";
+            List<LogRepairs.Offsets> named =
+                    operations(admin).call(GiveUpOperation.TYPE, request).ranges();
+            givenUp = named.isEmpty() ? List.of(whole) : named;
         } catch (PolicyViolationException refused) {
             throw CliException.failed(String.valueOf(refused.getMessage()), refused);
-        } catch (ResourceNotFoundException none) {
-            if (selected(ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class)).stream()
-                    .anyMatch(now -> overlap(now, row))) {
-                throw CliException.failed(
-                        "The damage of partition " + row.partition() + " reaches beyond the offsets "
-                                + row.firstOffset() + " to " + row.lastOffset() + ". Run the command again.",
-                        none);
-            }
-            return "copied_from_replica";
+        } catch (ResourceNotFoundException _) {
+            givenUp = List.of();
         }
+        if (!givenUp.equals(List.of(whole))
+                && selected(ActivityClient.read(admin, Subject.DAMAGE, topic, DamageRow.class)).stream()
+                        .anyMatch(now -> overlap(now, row))) {
+            throw CliException.failed("The damage of partition " + row.partition() + " reaches beyond the offsets "
+                    + whole + ". Run the command again.");
+        }
+        return RangePart.split(whole, givenUp);
     }
 
     private static boolean overlap(DamageRow one, DamageRow other) {
@@ -158,7 +170,7 @@ final class TopicGiveUpCommand extends AdminCommand {
                     + missing;
         }
         return (!confirmation.isDryRun()
-                        ? "Consumers continue behind these offsets, and get those of their records that a running replica had."
+                        ? "Consumers continue behind the offsets that were given up."
                                 + (force
                                         ? " A replica that returns with the others keeps them, and shows them when it leads."
                                         : "")

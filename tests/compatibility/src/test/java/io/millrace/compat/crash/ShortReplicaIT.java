@@ -17,7 +17,7 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ThrowingRunnable;
 import org.junit.jupiter.api.Test;
 
-/** Broker 0 returns with less than it has acknowledged, while broker 1, which has the only other replicas, is down. */
+/** Broker 0 returns with less than it has acknowledged, while the broker with the only intact replicas is down. */
 final class ShortReplicaIT {
     private static final List<String> TOPICS = List.of("idle", "busy", "awaited", "forced");
 
@@ -69,6 +69,47 @@ final class ShortReplicaIT {
             assertThat(values(clients, "busy")).containsExactly("old", "conflicting");
             hit.millrace("topic", "adopt", "busy", "--as", "kept").assertSucceeded();
             assertThat(values(clients, "kept")).containsExactly("acknowledged", "last");
+        }
+    }
+
+    @Test
+    void offsetsThatOnlyAFollowerHasShownAreNotAssignedAgain() {
+        try (var cluster = StartedCluster.start("ShortReplicaIT", 3, Map.of())) {
+            List<StartedBroker> outdated = cluster.brokers().subList(0, 2);
+            StartedBroker leader = cluster.broker(0);
+            var clients = new JavaClients(leader.bootstrap());
+            cluster.brokers().forEach(broker -> broker.expectFailures("was flushed up to|are damaged|is missing"));
+            try (var admin = clients.admin()) {
+                done(admin.createTopics(List.of(new NewTopic("orders", Map.of(0, List.of(0, 1, 2)))))
+                        .all());
+            }
+            write(clients, "orders", "old");
+            for (StartedBroker broker : outdated) {
+                broker.stop();
+                broker.run("sh", "-c", "cp -a data older && rm -r older/meta").assertSucceeded();
+                broker.startAgain();
+                cluster.awaitAllInSync();
+            }
+            List.of("lost", "lost too", "last").forEach(value -> write(clients, "orders", value));
+            cluster.brokers().reversed().forEach(StartedBroker::stop);
+            outdated.forEach(broker -> broker.run("sh", "-c", "mv data/meta older && rm -r data && mv older data")
+                    .assertSucceeded());
+
+            List.of(leader, cluster.broker(2)).forEach(StartedBroker::launch);
+            List.of(leader, cluster.broker(2)).forEach(StartedBroker::awaitReady);
+            await(() -> assertThat(leader.millrace("doctor").out()).contains("orders-0 is unavailable"));
+            cluster.broker(2).kill();
+            cluster.broker(1).startAgain();
+            await(() -> assertThat(leader.millrace("topic", "give-up", "orders", "--yes")
+                            .describe())
+                    .contains("brokers [2] may have the offsets"));
+
+            assertThat(leader.millrace("topic", "give-up", "orders", "--yes", "--force")
+                            .assertSucceeded()
+                            .out())
+                    .contains("given up");
+            assertThat(write(clients, "orders", "new")).isGreaterThanOrEqualTo(3);
+            assertThat(values(clients, "orders")).containsExactly("old", "new");
         }
     }
 

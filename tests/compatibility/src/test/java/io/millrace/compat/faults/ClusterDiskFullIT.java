@@ -151,6 +151,53 @@ class ClusterDiskFullIT {
         }
     }
 
+    /** Each change of the in-sync replicas would use up more of the space that is kept for the metadata. */
+    @Test
+    void twoFullFollowersStayOutOfSyncUntilTheyHaveSpace() throws Exception {
+        MountedVolume.prerequisite();
+        try (var volume = MountedVolume.inMemory(96);
+                var cluster = StartedCluster.start("full-followers", 1, Map.of("replica.lag.time.max.ms", "3000"));
+                var admin = cluster.clients().admin()) {
+            for (String directory : List.of("one", "two")) {
+                cluster.addBroker(
+                        "full-followers",
+                        Map.of(
+                                "log.dirs",
+                                volume.path().resolve(directory).toString(),
+                                "log.dir.reserve.bytes",
+                                "" + 32 * MB));
+            }
+            cluster.brokers().forEach(broker -> broker.expectFailures(MountedVolume.DISK_ERRORS));
+            ClusterMetadata.awaitThreeVoters(cluster.clients());
+            JavaClients.done(admin.createTopics(List.of(new NewTopic(TOPIC, Map.of(0, List.of(0, 1, 2)))))
+                    .all());
+            cluster.awaitInSync(TOPIC);
+
+            Path filler = Files.write(volume.path().resolve("filler"), new byte[(int) volume.usableBytes() - 24 * MB]);
+            try (var producer = cluster.clients().producer(Map.of("acks", "1", "enable.idempotence", false))) {
+                Awaitility.await("no follower in sync")
+                        .atMost(Duration.ofMinutes(2))
+                        .until(() -> {
+                            producer.send(new ProducerRecord<>(TOPIC, "x")).get();
+                            return partition(admin).isr().size() == 1;
+                        });
+            }
+            cluster.awaitMetadata();
+            long changes = metadataEnd(admin);
+            Awaitility.await("no further changes")
+                    .during(Duration.ofSeconds(5))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> metadataEnd(admin) <= changes + 1);
+
+            Files.delete(filler);
+            cluster.awaitInSync(TOPIC);
+        }
+    }
+
+    private static long metadataEnd(Admin admin) {
+        return JavaClients.done(admin.describeMetadataQuorum().quorumInfo()).highWatermark();
+    }
+
     @Test
     void shorterRetentionFreesAFullVolumeBeforeTheNextCheck() throws Exception {
         MountedVolume.prerequisite();

@@ -1,0 +1,31 @@
+package io.millrace.cli.topic;
+
+import io.millrace.storage.LogRepairs;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+
+/** Offsets of a damaged range that have the same state. */
+record RangePart(long first, long last, String state) {
+    private static final String GIVEN_UP = "given_up";
+    private static final String COPIED = "copied_from_replica";
+
+    /** Divides a range into the parts that were given up, and those that a last attempt has repaired. */
+    static List<RangePart> split(LogRepairs.Offsets range, List<LogRepairs.Offsets> givenUp) {
+        List<RangePart> parts = new ArrayList<>();
+        long next = range.first();
+        for (LogRepairs.Offsets lost : givenUp.stream()
+                .sorted(Comparator.comparingLong(LogRepairs.Offsets::first))
+                .toList()) {
+            if (next < lost.first()) {
+                parts.add(new RangePart(next, lost.first() - 1, COPIED));
+            }
+            parts.add(new RangePart(lost.first(), lost.last(), GIVEN_UP));
+            next = lost.last() + 1;
+        }
+        if (next <= range.last()) {
+            parts.add(new RangePart(next, range.last(), COPIED));
+        }
+        return parts;
+    }
+}

@@ -5,12 +5,9 @@ import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.operation.RecordJson;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.pcollections.PMap;
 
@@ -23,10 +20,7 @@ public final class StandbyMarks {
     private static final String MARK = PREFIX + "copy";
 
     /** Begins the keys of a topic that hold only until its mark changes. */
-    public static final String OF_MARK = MARK + '.';
-
-    /** The offsets for the partitions of a copy, separated by commas. */
-    private static final String CLEANUP_LIMITS = OF_MARK + "cleanup.limits";
+    static final String OF_MARK = MARK + '.';
 
     private StandbyMarks() {}
 
@@ -50,34 +44,17 @@ public final class StandbyMarks {
         return hasLink(image) ? mark : mark.as(CopyMark.Role.WRITABLE);
     }
 
-    /** Returns the offset from which a copy neither deletes, compacts nor uploads records. Empty for other topics. */
-    public static OptionalLong cleanupLimit(ClusterImage image, Uuid topicId, int partition) {
-        Optional<String> copy = hasLink(image)
-                ? image.topic(topicId)
-                        .map(TopicImage::name)
-                        .filter(name -> of(image, name).isCopy())
-                : Optional.empty();
-        if (copy.isEmpty()) {
-            return OptionalLong.empty();
-        }
-        List<Long> limits = cleanupLimits(image, copy.get());
-        return OptionalLong.of(partition < limits.size() ? limits.get(partition) : 0);
-    }
-
-    /** Returns the stored limits of a copy, by partition. Those of the last partitions may be missing. */
+    /** Returns the offsets from which a copy neither deletes, compacts nor uploads records. Those of the last partitions may be missing. */
     public static List<Long> cleanupLimits(ClusterImage image, String topic) {
-        String stored = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .get(CLEANUP_LIMITS);
-        return stored == null
-                ? List.of()
-                : Stream.of(stored.split(",", -1)).map(Long::valueOf).toList();
+        return CopyNote.cleanupLimits(topic).read(image).stream()
+                .flatMap(stored -> Stream.of(stored.split(",", -1)))
+                .map(Long::valueOf)
+                .toList();
     }
 
     public static ConfigChange storeCleanupLimits(String topic, List<Long> limits) {
-        return new ConfigChange(
-                new ConfigResource(ConfigResource.Type.TOPIC, topic),
-                Map.of(CLEANUP_LIMITS, limits.stream().map(String::valueOf).collect(Collectors.joining(","))),
-                List.of());
+        return CopyNote.cleanupLimits(topic)
+                .store(limits.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 
     /** Returns the reason why a client cannot change a topic, if it is a copy. Only the standby's own client follows the primary's changes. */

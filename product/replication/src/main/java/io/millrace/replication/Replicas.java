@@ -15,7 +15,6 @@ import io.millrace.replication.partition.CopyRole;
 import io.millrace.replication.partition.LeaderAndEpoch;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionServices;
-import io.millrace.replication.partition.TopicSettings;
 import io.millrace.storage.LogStore;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -179,7 +178,7 @@ public final class Replicas implements MetadataLog.ImageListener {
     }
 
     private void updateRemoteRanges(String topic, Set<Integer> indexes, ClusterImage image) {
-        TopicSettings settings = settingsSource.settings(image, topic);
+        PartitionSettings settings = PartitionSettings.read(settingsSource, image, topic);
         for (int index : indexes) {
             Partition partition = partition(topic, index);
             if (partition != null) {
@@ -211,7 +210,7 @@ public final class Replicas implements MetadataLog.ImageListener {
 
     private void update(TopicImage topic, ClusterImage image, ImageDelta delta) {
         TopicReplicas replicas = byName.get(topic.name());
-        TopicSettings settings = settingsSource.settings(image, topic.name());
+        PartitionSettings settings = PartitionSettings.read(settingsSource, image, topic.name());
         var role = new CopyRole(
                 StandbyMarks.of(image, topic.name()),
                 (log, offset) -> keeper.keep(log, offset, RecordKeeper.Reason.REWIND));
@@ -240,7 +239,8 @@ public final class Replicas implements MetadataLog.ImageListener {
                 : changed;
     }
 
-    private void update(TopicImage topic, TopicReplicas replicas, int index, TopicSettings settings, CopyRole role) {
+    private void update(
+            TopicImage topic, TopicReplicas replicas, int index, PartitionSettings settings, CopyRole role) {
         Partition partition = replicas.partition(index);
         PartitionImage image = topic.partitions().get(index);
         if (image.leader() == brokerId
@@ -267,7 +267,7 @@ public final class Replicas implements MetadataLog.ImageListener {
     }
 
     private TopicReplicas withNewPartitions(
-            TopicImage topic, @Nullable TopicReplicas existing, TopicSettings settings, CopyRole role) {
+            TopicImage topic, @Nullable TopicReplicas existing, PartitionSettings settings, CopyRole role) {
         int count = topic.partitions().size();
         AtomicReferenceArray<@Nullable Partition> partitions = new AtomicReferenceArray<>(count);
         for (int index = 0; index < count; index++) {
@@ -277,7 +277,8 @@ public final class Replicas implements MetadataLog.ImageListener {
         return new TopicReplicas(topic.name(), topic.id(), partitions);
     }
 
-    private @Nullable Partition createIfAssigned(TopicImage topic, int index, TopicSettings settings, CopyRole role) {
+    private @Nullable Partition createIfAssigned(
+            TopicImage topic, int index, PartitionSettings settings, CopyRole role) {
         PartitionImage image = topic.partitions().get(index);
         if (!image.replicas().contains(brokerId)) {
             return null;

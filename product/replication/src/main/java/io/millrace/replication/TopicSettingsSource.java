@@ -18,7 +18,7 @@ public interface TopicSettingsSource {
     /** Log configuration of a partition; empty if the topic does not exist. */
     default Optional<LogConfig> log(ClusterImage image, TopicIdPartition partition) {
         return image.topic(partition.topicId())
-                .map(topic -> settings(image, topic.name())
+                .map(topic -> PartitionSettings.read(this, image, topic.name())
                         .ofPartition(image, topic.id(), partition.partition())
                         .log());
     }

@@ -8,6 +8,7 @@ import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.standby.operation.PromoteStandbyOperation;
 import io.millrace.system.Amounts;
+import io.millrace.system.UntrustedText;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -81,8 +82,8 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         printResult(
                 "This cluster is promoted. "
                         + (isForced
-                                ? "Its copies are now ordinary topics, which it keeps. When the old primary returns, run 'millrace standby create --from THIS-CLUSTER --rewind"
-                                        + options(status.selection()) + "' there."
+                                ? "Its copies are now ordinary topics, which it keeps. When the old primary returns, run this there:\n  millrace standby create --from THIS-CLUSTER --rewind"
+                                        + options(status.selection())
                                 : status.primaryAddress() + " is now its standby."),
                 "promoted",
                 true);
@@ -130,8 +131,8 @@ final class StandbyPromoteCommand extends StandbySubcommand {
     /** Without them, the former primary would also get all other topics, users and ACLs. */
     private static String options(StandbyStatus.Selection selection) {
         return Stream.concat(
-                        selection.included().stream().map(pattern -> " --topic \"" + pattern + '"'),
-                        selection.excluded().stream().map(pattern -> " --exclude \"" + pattern + '"'))
+                        selection.included().stream().map(pattern -> " --topic " + UntrustedText.shellWord(pattern)),
+                        selection.excluded().stream().map(pattern -> " --exclude " + UntrustedText.shellWord(pattern)))
                 .collect(Collectors.joining());
     }
 

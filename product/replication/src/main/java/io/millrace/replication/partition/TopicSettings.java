@@ -1,10 +1,8 @@
 package io.millrace.replication.partition;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.StandbyMarks;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.Tiering.RemoteRange;
-import java.util.OptionalLong;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.internal.CompressionType;
 import org.jspecify.annotations.Nullable;
@@ -67,16 +65,9 @@ public record TopicSettings(
 
     /**
      * Returns the settings of one partition. A tiered log gets the remote range that an image has. A compacted log keeps its tombstones
-     * and transaction markers while a replica is out of sync, which may have the records that they refer to. The copy in a standby
-     * gets the limit of its cleanup.
+     * and transaction markers while a replica is out of sync, which may have the records that they refer to.
      */
     public TopicSettings ofPartition(ClusterImage image, Uuid topicId, int index) {
-        TopicSettings settings = withReplicas(image, topicId, index);
-        OptionalLong limit = StandbyMarks.cleanupLimit(image, topicId, index);
-        return limit.isPresent() ? with(settings.log.cleanedBefore(limit.getAsLong())) : settings;
-    }
-
-    private TopicSettings withReplicas(ClusterImage image, Uuid topicId, int index) {
         if (!log.tiering().enabled()) {
             return compacted() && hasReplicaOutOfSync(image, topicId, index) ? with(log.keepingTombstones()) : this;
         }
@@ -85,6 +76,10 @@ public record TopicSettings(
                 .map(remote -> new RemoteRange(remote.startOffset(), remote.endOffset(), remote.lastLeaderEpoch()))
                 .orElse(RemoteRange.NONE);
         return with(log.with(range));
+    }
+
+    public TopicSettings cleanedBefore(long offset) {
+        return with(log.cleanedBefore(offset));
     }
 
     /** Ignores the replicas of brokers that have left the cluster, as after the recovery of a quorum. */

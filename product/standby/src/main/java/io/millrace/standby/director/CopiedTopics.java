@@ -74,16 +74,23 @@ final class CopiedTopics {
 
     /** Returns sentences about the delayed changes of a topic that the primary has, or empty text. */
     String heldBack(String topic) {
-        long purged = purgedOffsets.getOrDefault(topic, 0L);
+        return heldBack(topic, "first " + purgedOffsets.get(topic));
+    }
+
+    /** The same without the number of purged offsets, which changes all the time. */
+    String heldBackWithoutCounts(String topic) {
+        return heldBack(topic, "first");
+    }
+
+    private String heldBack(String topic, String first) {
         return Stream.concat(
                         losses.delayedSettings(topic)
                                 .map(setting -> "The primary has " + setting + '.'
                                         + (setting.startsWith(TopicConfig.CLEANUP_POLICY_CONFIG)
                                                 ? " The copy has only what that and the former policy share, so set the right one after a promotion."
                                                 : "")),
-                        Stream.of("The primary has deleted its first " + purged
-                                        + " offsets, by its retention or a purge.")
-                                .filter(_ -> purged > 0))
+                        Stream.of("The primary has deleted its " + first + " offsets, by its retention or a purge.")
+                                .filter(_ -> purgedOffsets.getOrDefault(topic, 0L) > 0))
                 .collect(Collectors.joining(" "));
     }
 

@@ -3,8 +3,8 @@ package io.millrace.standby.director;
 import com.google.common.collect.Maps;
 import io.millrace.broker.restore.TakeCutOperation;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CopyNote;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
-import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.standby.CopyMark;
@@ -18,7 +18,6 @@ import io.millrace.migration.schemas.SchemaImport;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.standby.director.CutRequest.Taken;
-import io.millrace.standby.operation.CopyNote;
 import io.millrace.standby.operation.CopyProgress;
 import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
 import java.util.ArrayList;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,6 +45,7 @@ final class Following {
     private final Clusters clusters;
     private final CopiedTopics topics;
     private final SavedCut saved;
+    private final TopicRows rows;
     private final CutRequest cuts;
     private final CleanupLimits cleanupLimits;
     private final FinishedJobs jobs;
@@ -62,17 +61,7 @@ final class Following {
     private @Nullable Copiers copiers;
     private Optional<Taken> pending = Optional.empty();
     private long metadataDueMs = steadyMs();
-    private final Map<TopicPartition, Long> primaryEnds = new HashMap<>();
-
-    /** Those of the saved cut. A promotion aborts the transactions that are open in it, also if their records are old. */
-    private final Map<TopicPartition, Long> stableOffsets = new HashMap<>();
-
-    private Map<TopicPartition, Long> ownEnds = Map.of();
     private Set<String> stopped = Set.of();
-
-    /** Until then, the rows are those that are stored, also in the status that the first round reads. */
-    private boolean hasMeasured;
-
     private long completeIntervalMs = COMPLETE_INTERVAL_MS_MAX;
 
     /** They need the primary to be constructed. */
@@ -82,6 +71,7 @@ final class Following {
         this.clusters = clusters;
         this.topics = new CopiedTopics(clusters, config, link);
         this.saved = new SavedCut(clusters);
+        this.rows = new TopicRows(clusters, topics, saved);
         this.cuts = new CutRequest(clusters);
         this.cleanupLimits = new CleanupLimits(clusters, config, saved);
         this.rewinds = link.rewinds();
@@ -129,14 +119,15 @@ final class Following {
                             .toList(),
                     steadyMs());
         }
-        measure(copies);
+        rows.measure(copies);
+        findStops(withMetadata);
         if (pending.isEmpty()) {
             pending = takeCut(
                     copies.stream()
                             .filter(topic -> !stopped.contains(topic.name()))
                             .toList(),
                     primary);
-            ownEnds = Clusters.ends(clusters.own(), Clusters.partitions(copies));
+            rows.measureOwn(copies);
         }
         return pending.flatMap(this::saveIfReached);
     }
@@ -154,12 +145,7 @@ final class Following {
         return copiers;
     }
 
-    private void measure(List<TopicImage> copies) {
-        List<TopicPartition> partitions = Clusters.partitions(copies);
-        ownEnds = Clusters.ends(clusters.own(), partitions);
-        primaryEnds.keySet().retainAll(Set.copyOf(partitions));
-        stableOffsets.keySet().retainAll(Set.copyOf(partitions));
-        primaryEnds.putAll(Clusters.ends(clusters.primary(), partitions));
+    private void findStops(boolean withMetadata) {
         List<StandbyStatus.Topic> found = Stream.concat(
                         clusters
                                 .own()
@@ -169,13 +155,9 @@ final class Following {
                                 .stream(),
                         topics.exceptions().values().stream())
                 .toList();
+        Set<String> before = stopped;
         stopped = found.stream().map(StandbyStatus.Topic::name).collect(Collectors.toSet());
-        if (hasMeasured) {
-            Map<String, StandbyStatus.Topic> rows = new HashMap<>();
-            Stream.concat(rows().stream(), found.stream()).forEach(row -> rows.put(row.name(), row));
-            clusters.change(StoredRows.changes(clusters.metadata.image(), rows));
-        }
-        hasMeasured = true;
+        rows.store(found, withMetadata || !stopped.equals(before));
     }
 
     /** Returns empty while the cut is on its way, and if the primary has partitions that the cut lacks, because its transactions may have records there. */
@@ -204,12 +186,12 @@ final class Following {
                         .forEach(partition -> ends.put(partition, offsets.get(partition.partition())));
             }
         });
-        ends.forEach((partition, end) -> primaryEnds.merge(partition, end, Math::max));
-        if (ends.entrySet().stream().anyMatch(end -> ownEnds.getOrDefault(end.getKey(), -1L) < end.getValue())) {
+        rows.primaryHas(ends);
+        if (!rows.hasCopied(ends)) {
             return Optional.empty();
         }
         saved.save(ends, awaited.timeMs());
-        stableOffsets.putAll(Maps.filterKeys(awaited.stable(), ends::containsKey));
+        rows.cutSaved(Maps.filterKeys(awaited.stable(), ends::containsKey));
         noteComplete(image, awaited.timeMs(), ends.keySet());
         groups = awaited.cut().groups().stream()
                 .filter(group -> !group.name().equals(SavedCut.GROUP))
@@ -284,67 +266,6 @@ final class Following {
     }
 
     List<StandbyStatus.Topic> rows() {
-        ClusterImage image = clusters.metadata.image();
-        Map<String, StandbyStatus.Topic> rows = new TreeMap<>(topics.exceptions());
-        Clusters.marked(image, CopyMark::isReadOnly)
-                .forEach(topic -> rows.putIfAbsent(topic.name(), row(image, topic)));
-        if (!hasMeasured) {
-            StoredRows.read(image)
-                    .forEach(stored -> rows.merge(
-                            stored.name(),
-                            stored,
-                            (fresh, _) -> stored.state().equals(StandbyStatus.FOLLOWING)
-                                    ? new StandbyStatus.Topic(
-                                            fresh.name(),
-                                            fresh.state(),
-                                            fresh.lag(),
-                                            fresh.atRisk(),
-                                            fresh.problem(),
-                                            stored.heldBack())
-                                    : stored));
-        }
-        return List.copyOf(rows.values());
-    }
-
-    private StandbyStatus.Topic row(ClusterImage image, TopicImage topic) {
-        CopyMark mark = StandbyMarks.of(image, topic.name());
-        String problem = isUploadedBeyondCut(image, topic, mark)
-                ? "Its latest records are in the bucket, where a forced promotion cannot remove them. Their transactions would be visible in part."
-                : "";
-        long lag = 0;
-        long atRisk = 0;
-        boolean isRiskKnown = true;
-        for (TopicPartition partition : Clusters.partitions(List.of(topic))) {
-            Long end = primaryEnds.get(partition);
-            if (end == null) {
-                return new StandbyStatus.Topic(
-                        topic.name(),
-                        StandbyStatus.FOLLOWING,
-                        StandbyStatus.UNKNOWN,
-                        StandbyStatus.UNKNOWN,
-                        problem,
-                        "");
-            }
-            long complete = saved.offset(partition, mark);
-            long own = ownEnds.getOrDefault(partition, complete);
-            lag += Math.max(0, end - own);
-            atRisk += Math.max(0, Math.max(end, own) - Math.min(complete, stableOffsets.getOrDefault(partition, 0L)));
-            isRiskKnown &= complete == 0 || stableOffsets.containsKey(partition);
-        }
-        return new StandbyStatus.Topic(
-                topic.name(),
-                StandbyStatus.FOLLOWING,
-                lag,
-                isRiskKnown ? atRisk : StandbyStatus.UNKNOWN,
-                problem,
-                topics.heldBack(topic.name()));
-    }
-
-    private boolean isUploadedBeyondCut(ClusterImage image, TopicImage topic, CopyMark mark) {
-        return Clusters.partitions(List.of(topic)).stream()
-                .anyMatch(partition -> image.remote()
-                        .log(topic.id(), partition.partition())
-                        .filter(log -> log.endOffset() > saved.offset(partition, mark))
-                        .isPresent());
+        return rows.all();
     }
 }

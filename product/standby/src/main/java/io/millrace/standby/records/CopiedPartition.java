@@ -1,6 +1,7 @@
 package io.millrace.standby.records;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.CopyNote;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.migration.MigrationException;
@@ -16,7 +17,6 @@ import io.millrace.replication.follower.ReplicaId;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
-import io.millrace.standby.operation.CopyNote;
 import io.millrace.standby.operation.CopyProgress;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogPosition;

@@ -18,6 +18,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.awaitility.Awaitility;
@@ -123,6 +125,21 @@ record Region(StartedCluster cluster, Optional<Path> login) implements AutoClose
                     .isLessThan(waitedMs);
             assertThat(status.findValuesAsText("state")).as("%s", status).containsOnly("following");
         });
+    }
+
+    /** Adds two brokers to a single primary and kills broker 2, whose offline partition holds up all cuts. */
+    void holdUpCuts(Region primary, String name, Map<String, String> settings) {
+        primary.cluster.addBroker(name, settings);
+        primary.cluster.addBroker(name, settings);
+        ClusterMetadata.awaitThreeVoters(primary.clients());
+        try (Admin admin = primary.clients().admin()) {
+            JavaClients.done(admin.createTopics(List.of(new NewTopic("offline", Map.of(0, List.of(2)))))
+                    .all());
+        }
+        primary.write("offline", List.of("a"));
+        awaitCut();
+        primary.cluster.broker(2).kill();
+        awaitStatus("the offsets of groups wait for a partition");
     }
 
     void kill() {

@@ -3,7 +3,6 @@ package io.millrace.compat.standby;
 import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.compat.ClusterMetadata;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,16 +41,7 @@ class StandbyCleanupIT {
             standby.follow(primary);
             done(own.createTopics(List.of(new NewTopic("own", Map.of(0, List.of(0))).configs(TABLE)))
                     .all());
-            // A partition that is offline in the primary holds up all cuts.
-            primary.cluster().addBroker("cleanup-primary", Map.of());
-            primary.cluster().addBroker("cleanup-primary", Map.of());
-            ClusterMetadata.awaitThreeVoters(primary.clients());
-            done(admin.createTopics(List.of(new NewTopic("offline", Map.of(0, List.of(2)))))
-                    .all());
-            primary.write("offline", List.of("a"));
-            standby.awaitCut();
-            primary.cluster().broker(2).kill();
-            standby.awaitStatus("the offsets of groups wait for a partition");
+            standby.holdUpCuts(primary, "cleanup-primary", Map.of());
 
             for (int i = 0; i < 20; i++) {
                 commit(producer, "key", "later");
@@ -180,7 +170,7 @@ class StandbyCleanupIT {
             assertThat(standby.millrace("standby", "promote", "--force")
                             .assertSucceeded()
                             .out())
-                    .contains("--rewind --topic \"orders\"'");
+                    .contains("--rewind --topic orders\n");
             assertThat(done(own.listConsumerGroupOffsets("billing").partitionsToOffsetAndMetadata())
                             .values())
                     .extracting(OffsetAndMetadata::offset)

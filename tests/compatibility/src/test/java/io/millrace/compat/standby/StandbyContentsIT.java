@@ -72,14 +72,7 @@ class StandbyContentsIT {
             JavaClients.done(admin.createTopics(List.of(
                             new NewTopic(COMPACTED, 1, (short) 1)
                                     .configs(Map.of("cleanup.policy", "compact", "segment.bytes", "1048576")),
-                            new NewTopic(TIERED, 1, (short) 1)
-                                    .configs(Map.of(
-                                            "remote.storage.enable",
-                                            "true",
-                                            "segment.bytes",
-                                            "1048576",
-                                            "local.retention.bytes",
-                                            "1"))))
+                            tieredTopic()))
                     .all());
             write(primary, COMPACTED, 25, 200_000);
             write(primary, TIERED, 25, 200_000);
@@ -102,6 +95,82 @@ class StandbyContentsIT {
             assertThat(records(standby, COMPACTED).reversed())
                     .hasSizeLessThan(16)
                     .startsWith(latest.toArray(String[]::new));
+        }
+    }
+
+    private static NewTopic tieredTopic() {
+        return new NewTopic(TIERED, 1, (short) 1)
+                .configs(Map.of(
+                        "remote.storage.enable", "true", "segment.bytes", "1048576", "local.retention.bytes", "1"));
+    }
+
+    @Test
+    void uploadsWaitForTheCut(@TempDir Path first, @TempDir Path second) {
+        try (var primary = withBucket("contents-primary", first);
+                var standby = withBucket("contents-standby", second);
+                Admin admin = primary.clients().admin()) {
+            JavaClients.done(admin.createTopics(List.of(tieredTopic())).all());
+            standby.follow(primary);
+            standby.holdUpCuts(primary, "contents-primary", Map.of("remote.storage.url", "file://" + first));
+
+            write(primary, TIERED, 25, 200_000);
+            awaitEviction(primary);
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .until(() -> standby.read(TIERED).size() == 25);
+            // The limits are raised every five seconds, each time to the offsets of the time before.
+            Awaitility.await("no upload")
+                    .during(Duration.ofSeconds(15))
+                    .atMost(Duration.ofSeconds(30))
+                    .until(() -> Files.exists(standby.cluster().broker(0).home().resolve(FIRST_SEGMENT)));
+
+            primary.cluster().broker(2).startAgain();
+            awaitEviction(standby);
+        }
+    }
+
+    @Test
+    void tieredCopyOfACompactedTopicStaysStoppedAfterARestartWithoutThePrimary(
+            @TempDir Path first, @TempDir Path second) {
+        try (var primary = withBucket("contents-primary", first);
+                var standby = withBucket("contents-standby", second);
+                Admin admin = primary.clients().admin()) {
+            JavaClients.done(admin.createTopics(List.of(tieredTopic())).all());
+            write(primary, TIERED, 1, 1);
+            primary.write("purged", List.of("a"));
+            standby.follow(primary);
+            standby.awaitCut();
+
+            primary.millrace("topic", "purge", "purged").assertSucceeded();
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .until(() -> standby.status().toString().contains("its first 1 offsets"));
+            primary.millrace(
+                            "config",
+                            "set",
+                            "--topic",
+                            TIERED,
+                            "remote.storage.enable=false",
+                            "remote.log.delete.on.disable=true")
+                    .assertSucceeded();
+            primary.millrace("config", "set", "--topic", TIERED, "cleanup.policy=compact")
+                    .assertSucceeded();
+            standby.awaitStatus("tiered: The primary compacts it");
+            primary.write("later", List.of("copied"));
+            Awaitility.await()
+                    .atMost(Region.LIMIT)
+                    .ignoreExceptions()
+                    .until(() -> standby.read("later").equals(List.of("copied")));
+            primary.kill();
+            standby.kill();
+            standby.startAgain();
+
+            standby.awaitStatus("tiered: The primary compacts it");
+            assertThat(standby.millrace("standby", "promote", "--force")
+                            .assertSucceeded()
+                            .describe())
+                    .contains("The primary compacts it", "purged: The primary has deleted its first offsets");
+            assertThat(standby.read(TIERED)).hasSize(1);
         }
     }
 

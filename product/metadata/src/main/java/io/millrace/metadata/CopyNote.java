@@ -1,8 +1,6 @@
-package io.millrace.standby.operation;
+package io.millrace.metadata;
 
-import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
-import io.millrace.metadata.StandbyMarks;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +14,7 @@ public record CopyNote(String topic, String key) {
         return new CopyNote(topic, StandbyMarks.OF_MARK + "row");
     }
 
-    /** Replaces {@link CopyProgress#completeMs} for a topic that the later cuts have left out. */
+    /** The time at which the copy last had all records, for a topic that the later cuts have left out. */
     public static CopyNote completeMs(String topic) {
         return new CopyNote(topic, StandbyMarks.OF_MARK + "complete.ms");
     }
@@ -24,6 +22,11 @@ public record CopyNote(String topic, String key) {
     /** A reason for a stop that never ends, although the primary may not show it any longer. */
     public static CopyNote lastingStop(TopicPartition partition) {
         return new CopyNote(partition.topic(), StandbyMarks.OF_MARK + "stop." + partition.partition());
+    }
+
+    /** The offsets from which the partitions neither delete, compact nor upload records, separated by commas. */
+    static CopyNote cleanupLimits(String topic) {
+        return new CopyNote(topic, StandbyMarks.OF_MARK + "cleanup.limits");
     }
 
     public Optional<String> read(ClusterImage image) {

@@ -143,7 +143,7 @@ public final class TeamShares {
 
     /** Clients that return to their earlier size go on, also if the limit is newer than they are. */
     private Errors admitBytes(TeamLimits limits, Admission admission) {
-        if (limits.memoryPercent(key) >= 100 || admission.priority() == Priority.CLEANUP) {
+        if (admission.priority() == Priority.CLEANUP) {
             return Errors.NONE;
         }
         if (limits.allowsMemory(key, total(limits).bytes(), budget.usedBytes(), budget.limitBytes(admission.priority()))

@@ -1,5 +1,6 @@
 package io.millrace.metadata;
 
+import io.millrace.protocol.connector.ConnectTopics;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;
@@ -46,5 +47,10 @@ public final class InternalTopics {
     /** Whether a new topic of this name would be an internal one. */
     public static boolean isReserved(String name) {
         return Topic.isInternal(name) || name.equals(SCHEMAS);
+    }
+
+    /** Whether the name is reserved, or one of Kafka Connect. */
+    public static boolean isOfBrokersOrWorkers(String name) {
+        return isReserved(name) || name.startsWith(ConnectTopics.PREFIX);
     }
 }

@@ -218,12 +218,7 @@ final class BrokerStartup {
     private static LocalTeamUse teamUse(Metadata metadata, Storage storage, LazyRegistry schemas) {
         LocalLogDirs logDirs = storage.logDirs();
         return new LocalTeamUse(
-                logDirs.replicas(),
-                logDirs::replicaSizes,
-                metadata.teams().storedBytes(),
-                metadata.memory(),
-                metadata.teams().coordinators(),
-                schemas::sizes);
+                logDirs.replicas(), logDirs::replicaSizes, metadata.teams(), metadata.memory(), schemas::sizes);
     }
 
     private void checkDirectories() throws IOException {

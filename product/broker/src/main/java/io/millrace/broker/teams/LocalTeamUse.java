@@ -31,15 +31,13 @@ import java.util.stream.Stream;
  * Measures this broker's part of what teams use. It counts the records of the partitions that it leads. Methods may block.
  *
  * @param replicaSizes provides the size of each local replica
- * @param coordinators those of groups, transactions and share groups
  * @param subjects provides the estimated heap of each subject, if this broker leads the registry
  */
 public record LocalTeamUse(
         Replicas replicas,
         Supplier<ToLongFunction<Partition>> replicaSizes,
-        StoredBytes limitedBytes,
+        TeamCounter counter,
         BrokerMemory memory,
-        List<TeamShares> coordinators,
         Supplier<Map<String, Long>> subjects) {
     private static final long RECENT_MS = TimeUnit.HOURS.toMillis(1);
 
@@ -69,7 +67,7 @@ public record LocalTeamUse(
         use.put(
                 TeamLimits.MEMORY_PERCENT,
                 100 * own.getSum() / memory.budget(StateKind.SCHEMAS).limitBytes());
-        for (TeamShares coordinator : coordinators) {
+        for (TeamShares coordinator : counter.coordinators()) {
             if (coordinator.countsNames()) {
                 TeamShares.Count count = coordinator.count(team);
                 use.put(coordinator.key(), count.names());
@@ -99,16 +97,19 @@ public record LocalTeamUse(
 
     private Map<String, Long> bytesForLimits(ClusterImage image, List<TeamLimits> teams) {
         Supplier<ToLongFunction<Partition>> fileSizes = Suppliers.memoize(replicaSizes::get);
-        return limitedBytes.count(
-                teams.stream().filter(team -> team.has(TeamLimits.STORED_BYTES)).toList(),
-                () -> image.replicas().topicsOn(replicas.brokerId()),
-                topic -> {
-                    LongSummaryStatistics sizes = partitions(topic)
-                            .mapToLong(partition -> leads(partition) ? bytesForLimit(partition, fileSizes) : 0)
-                            .summaryStatistics();
-                    return new StoredBytes.Size(sizes.getSum(), sizes.getCount());
-                },
-                TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
+        return counter.storedBytes()
+                .count(
+                        teams.stream()
+                                .filter(team -> team.has(TeamLimits.STORED_BYTES))
+                                .toList(),
+                        () -> image.replicas().topicsOn(replicas.brokerId()),
+                        topic -> {
+                            LongSummaryStatistics sizes = partitions(topic)
+                                    .mapToLong(partition -> leads(partition) ? bytesForLimit(partition, fileSizes) : 0)
+                                    .summaryStatistics();
+                            return new StoredBytes.Size(sizes.getSum(), sizes.getCount());
+                        },
+                        TimeUnit.NANOSECONDS.toMillis(System.nanoTime()));
     }
 
     /** Only an open log knows which of its records were purged, so the files of another must not refuse records. */
@@ -116,7 +117,7 @@ public record LocalTeamUse(
         PartitionLog log = partition.logIfOpen();
         if (log != null) {
             if (partition.settings().compacted()
-                    && limitedBytes.isFull(partition.id().topic())) {
+                    && counter.isFull(partition.id().topic())) {
                 // Compaction is usually due only after further records, which a full team cannot write.
                 var _ = log.requestCompaction();
             }
@@ -124,7 +125,7 @@ public record LocalTeamUse(
         }
         if (fileSizes.get().applyAsLong(partition) > 0) {
             var _ = partition.anyLog();
-            limitedBytes.changed(partition.id().topic());
+            counter.storedBytes().changed(partition.id().topic());
         }
         return 0;
     }
@@ -155,7 +156,8 @@ public record LocalTeamUse(
                         (long) topic.partitions().size())));
         weights.put(StateKind.SEGMENTS, () -> segmentsByTopic(image));
         weights.put(StateKind.SCHEMAS, () -> subjectSizes);
-        coordinators.forEach(coordinator -> weights.put(coordinator.budget().kind(), coordinator::sizes));
+        counter.coordinators()
+                .forEach(coordinator -> weights.put(coordinator.budget().kind(), coordinator::sizes));
         return weights.entrySet().stream()
                 .filter(kind -> isNearlyFull(memory.budget(kind.getKey())))
                 .flatMap(kind -> CommonPrefix.of(kind.getValue().get()).stream()

@@ -22,7 +22,6 @@ public final class StoredBytes {
     private List<TeamLimits> counted = List.of();
     private long allDueMs = Long.MIN_VALUE;
     private volatile boolean hasNewTopics;
-    private volatile List<TeamLimits> full = List.of();
 
     /** @param partitions the number that was looked at */
     record Size(long bytes, long partitions) {}
@@ -37,15 +36,6 @@ public final class StoredBytes {
     /** Lets the next count measure all topics, as after a change of leaders. */
     void topicsChanged() {
         hasNewTopics = true;
-    }
-
-    /** Notes the teams that have reached their limits in the whole cluster. */
-    void full(List<TeamLimits> teams) {
-        full = teams;
-    }
-
-    boolean isFull(String topic) {
-        return full.stream().anyMatch(team -> team.covers(topic));
     }
 
     /**

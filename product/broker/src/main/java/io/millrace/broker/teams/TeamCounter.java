@@ -75,12 +75,17 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
     }
 
     /** The registry is not among them, because one broker has all its names. */
-    public List<TeamShares> coordinators() {
+    List<TeamShares> coordinators() {
         return List.of(shares(StateKind.GROUPS), shares(StateKind.TRANSACTIONS), shares(StateKind.SHARE_STATE));
     }
 
-    public StoredBytes storedBytes() {
+    StoredBytes storedBytes() {
         return storedBytes;
+    }
+
+    /** Whether a team that has this topic has reached its limit in the whole cluster. */
+    boolean isFull(String topic) {
+        return full.stream().anyMatch(each -> each.team().covers(topic));
     }
 
     public List<TeamLimits> teams() {
@@ -164,7 +169,6 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
             }
         }
         full = List.copyOf(nowFull);
-        storedBytes.full(nowFull.stream().map(Full::team).toList());
     }
 
     private static long sum(

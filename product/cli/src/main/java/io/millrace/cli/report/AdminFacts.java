@@ -20,6 +20,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
@@ -28,8 +29,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.PartitionReassignment;
 import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
@@ -127,6 +130,24 @@ public final class AdminFacts implements ClusterFacts {
         return config.entries().stream()
                 .filter(entry -> entry.value() != null)
                 .collect(Collectors.toMap(ConfigEntry::name, ConfigEntry::value));
+    }
+
+    /** Returns the configuration of one topic; empty without the permission to read it. */
+    public static Map<String, String> topicConfig(Admin admin, String topic) {
+        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
+        return readable(Objects.requireNonNull(
+                        admin.describeConfigs(List.of(resource)).values().get(resource)))
+                .map(AdminFacts::values)
+                .orElse(Map.of());
+    }
+
+    public static Set<String> groupsWithMembers(Admin admin) {
+        return await(admin.listGroups().valid()).stream()
+                .filter(group -> group.groupState()
+                        .filter(state -> state != GroupState.EMPTY && state != GroupState.DEAD)
+                        .isPresent())
+                .map(GroupListing::groupId)
+                .collect(Collectors.toSet());
     }
 
     private <T> Map<String, T> describe(ConfigResource.Type type, Set<String> names, Function<Config, T> convert) {

@@ -18,7 +18,6 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreatePartitionsOptions;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -157,19 +156,8 @@ final class TopicAlterCommand extends AdminCommand {
             text.add("partitions: " + present + " -> " + partitions
                     + ". Keys get other partitions, and the number cannot be lowered again.");
         }
-        changes.describe(presentConfig(admin)).forEach(text::add);
+        changes.describe(AdminFacts.topicConfig(admin, topic)).forEach(text::add);
         return text.toString();
-    }
-
-    /** Empty without the permission to describe it. */
-    private Map<String, String> presentConfig(Admin admin) {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        try {
-            return AdminFacts.values(
-                    await(admin.describeConfigs(List.of(resource)).values().get(resource)));
-        } catch (AuthorizationException _) {
-            return Map.of();
-        }
     }
 
     private ConfigEdits configChanges() {

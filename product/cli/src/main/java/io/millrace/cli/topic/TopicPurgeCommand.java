@@ -5,9 +5,9 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.record.PointOption;
+import io.millrace.cli.report.AdminFacts;
 import io.millrace.cli.report.LogOffsets;
 import io.millrace.metadata.InternalTopics;
-import io.millrace.protocol.connector.ConnectTopics;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
 import java.util.List;
@@ -18,9 +18,7 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -110,7 +108,7 @@ final class TopicPurgeCommand extends AdminCommand {
     }
 
     private String onlyCompacted() {
-        if (InternalTopics.isReserved(topic) || topic.startsWith(ConnectTopics.PREFIX)) {
+        if (InternalTopics.isOfBrokersOrWorkers(topic)) {
             return "Cannot purge topic " + topic + ", because it holds the state of the cluster.";
         }
         return "Cannot purge topic " + topic
@@ -121,14 +119,7 @@ final class TopicPurgeCommand extends AdminCommand {
 
     /** False without the permission to read the configuration. */
     private boolean isOnlyCompacted(Admin admin) {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        try {
-            return await(admin.describeConfigs(List.of(resource)).values().get(resource))
-                    .get(TopicConfig.CLEANUP_POLICY_CONFIG)
-                    .value()
-                    .equals(TopicConfig.CLEANUP_POLICY_COMPACT);
-        } catch (AuthorizationException _) {
-            return false;
-        }
+        return TopicConfig.CLEANUP_POLICY_COMPACT.equals(
+                AdminFacts.topicConfig(admin, topic).get(TopicConfig.CLEANUP_POLICY_CONFIG));
     }
 }

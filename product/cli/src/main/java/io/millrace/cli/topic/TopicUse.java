@@ -3,9 +3,9 @@ package io.millrace.cli.topic;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.broker.activity.ActivityRows.WriterRow;
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.cli.report.AdminFacts;
 import io.millrace.migration.admin.ClusterName;
 import io.millrace.system.Amounts;
 import java.time.Duration;
@@ -15,8 +15,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.common.GroupState;
 
 /** Finds signs that topics are in use, as far as the user may see them: recent writes, and groups with members. */
 final class TopicUse {
@@ -31,12 +29,7 @@ final class TopicUse {
                 ClusterName.of(admin).map(name -> " in the cluster " + name).orElse("");
         this.writers =
                 ActivityClient.rows(admin, Subject.WRITERS, "", WriterRow.class).toList();
-        Set<String> withMembers = AdminCommand.await(admin.listGroups().valid()).stream()
-                .filter(group -> group.groupState()
-                        .filter(state -> state != GroupState.EMPTY && state != GroupState.DEAD)
-                        .isPresent())
-                .map(GroupListing::groupId)
-                .collect(Collectors.toSet());
+        Set<String> withMembers = AdminFacts.groupsWithMembers(admin);
         this.activeGroups = withMembers.isEmpty()
                 ? List.of()
                 : ActivityClient.rows(admin, Subject.LAG, "", LagRow.class)

@@ -49,8 +49,7 @@ public final class AclIndex {
     }
 
     /** Decides by the ACLs of this principal, of everybody and of these groups. Returns null if none says anything about the operation. */
-    @Nullable
-    AclDecision decide(
+    public @Nullable AclDecision decide(
             KafkaPrincipal principal,
             List<KafkaPrincipal> groups,
             String host,

@@ -10,6 +10,7 @@ import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.apply.plan.SettingText;
 import io.millrace.cli.group.QueueSetup;
+import io.millrace.metadata.InternalTopics;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.cluster.PolicyReader;
 import java.util.ArrayList;
@@ -115,7 +116,7 @@ record TopicStateReader(
         Set<String> foreign = new TreeSet<>();
         if (prefixes.has(Section.TOPICS)) {
             await(admin.listTopics().names()).stream()
-                    .filter(name -> prefixes.covers(Section.TOPICS, name) && !ForeignTopics.isReserved(name))
+                    .filter(name -> prefixes.covers(Section.TOPICS, name) && !InternalTopics.isOfBrokersOrWorkers(name))
                     .forEach(name -> (ForeignTopics.contains(name) ? foreign : names).add(name));
             probe();
         }

@@ -1,11 +1,11 @@
 package io.millrace.cli.apply.file;
 
-import io.millrace.cli.apply.plan.ForeignTopics;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.cli.apply.plan.Resources.QueueSpec;
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.apply.plan.SettingText;
 import io.millrace.cli.group.QueueSetup;
+import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.config.SimilarKeys;
 import io.millrace.metadata.config.keys.ConfigCatalogue;
 import io.millrace.metadata.config.keys.ConfigKey;
@@ -39,7 +39,7 @@ final class TopicEntries {
         Topic.validate(entry.name(), "The topic's name", reason -> {
             throw entry.error(reason + '.');
         });
-        if (ForeignTopics.isReserved(entry.name())) {
+        if (InternalTopics.isOfBrokersOrWorkers(entry.name())) {
             throw entry.error(
                     entry.name() + " is an internal topic, which the cluster creates itself. Remove it from the file.");
         }

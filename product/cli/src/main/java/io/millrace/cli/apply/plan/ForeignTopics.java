@@ -1,7 +1,5 @@
 package io.millrace.cli.apply.plan;
 
-import io.millrace.metadata.InternalTopics;
-import io.millrace.protocol.connector.ConnectTopics;
 import java.util.regex.Pattern;
 
 /** Recognises by their names the topics that brokers, Kafka Connect, MirrorMaker, registries and Kafka Streams create for themselves. */
@@ -15,10 +13,5 @@ public final class ForeignTopics {
     /** Such a topic is neither exported nor pruned. */
     public static boolean contains(String topic) {
         return NAMES.matcher(topic).matches();
-    }
-
-    /** No file may name such a topic. */
-    public static boolean isReserved(String topic) {
-        return InternalTopics.isReserved(topic) || topic.startsWith(ConnectTopics.PREFIX);
     }
 }

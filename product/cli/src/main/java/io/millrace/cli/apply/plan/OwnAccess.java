@@ -1,15 +1,18 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.security.acl.AclDecision;
+import io.millrace.security.acl.AclIndex;
+import io.millrace.security.acl.Principals;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
-import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /** Refuses a plan after which the login of the command may no longer change access, or make the later deletions. It could not finish. */
 final class OwnAccess {
@@ -80,17 +83,22 @@ final class OwnAccess {
         return allows(AclOperation.DELETE, ResourceType.TOPIC, topic.id().name());
     }
 
-    /** The command does not know its own address, so an ACL for one host can deny, but not allow. */
+    /** The command does not know its own address, so the ACLs have to allow the operation for all hosts. */
     private boolean allows(AclOperation operation, ResourceType type, String name) {
-        var resource = new ResourcePatternFilter(type, name, PatternType.MATCH);
+        if (principals.stream().anyMatch(draft.cluster.logins().superUsers()::contains)) {
+            return true;
+        }
         List<AclBinding> own = acls.stream()
-                .filter(acl -> principals.contains(acl.entry().principal())
-                        && List.of(operation, AclOperation.ALL)
-                                .contains(acl.entry().operation())
-                        && resource.matches(acl.pattern()))
+                .filter(acl -> acl.pattern().resourceType() == type
+                        && principals.contains(acl.entry().principal()))
                 .toList();
-        return principals.stream().anyMatch(draft.cluster.logins().superUsers()::contains)
-                || (own.stream().noneMatch(AccessPlanner::denies)
-                        && own.stream().anyMatch(acl -> acl.entry().host().equals("*")));
+        var index = new AclIndex(own);
+        var self = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
+        List<KafkaPrincipal> all = principals.stream().map(Principals::parse).toList();
+        return Stream.concat(Stream.of("*"), own.stream().map(acl -> acl.entry().host()))
+                .distinct()
+                .allMatch(host -> Optional.ofNullable(index.decide(self, all, host, operation, type, name))
+                        .filter(AclDecision::allowed)
+                        .isPresent());
     }
 }

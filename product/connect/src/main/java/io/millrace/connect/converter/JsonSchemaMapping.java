@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.formats.schema.InvalidSchemaException;
@@ -11,6 +12,7 @@ import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaText;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
@@ -101,12 +104,8 @@ final class JsonSchemaMapping {
         } else if (part.has("allOf")) {
             schema = allOf(document, part, isOptional);
         } else if (!part.has("type") && (part.has("oneOf") || part.has("anyOf"))) {
-            List<JsonNode> others = part.path(part.has("oneOf") ? "oneOf" : "anyOf")
-                    .valueStream()
-                    .filter(choice -> !choice.path("type").asText().equals("null"))
-                    .toList();
-            boolean hasNull = others.size()
-                    < part.path(part.has("oneOf") ? "oneOf" : "anyOf").size();
+            List<JsonNode> others = choicesBesideNull(part);
+            boolean hasNull = others.size() < choices(part).size();
             schema = others.size() == 1 ? map(document, others.getFirst(), isOptional || hasNull) : JSON_TEXT;
         } else {
             schema = typed(document, part, isOptional);
@@ -150,7 +149,9 @@ final class JsonSchemaMapping {
     }
 
     private static boolean describesOthers(JsonNode part) {
-        return OPENING.stream().anyMatch(keyword -> !part.path(keyword).isEmpty());
+        return OPENING.stream()
+                .anyMatch(keyword ->
+                        !part.path(keyword).isEmpty() || part.path(keyword).isTextual());
     }
 
     /** The schemas that apply to the same value in some cases. An array among them has the names of required properties. */
@@ -274,8 +275,7 @@ final class JsonSchemaMapping {
             }
         }
         onlyRestricted.forEach(fields::putIfAbsent);
-        Map<String, JsonNode> defaults = new HashMap<>();
-        collectDefaults(document, part, defaults);
+        Map<String, JsonNode> defaults = lastDefaults(new Target(document, part));
         fields.replaceAll(
                 (name, schema) -> withDefault(schema, defaults.getOrDefault(name, MissingNode.getInstance())));
         if (fields.isEmpty() || !(isObject || branches.stream().anyMatch(branch -> !isPlain(branch)))) {
@@ -286,23 +286,62 @@ final class JsonSchemaMapping {
         return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
     }
 
-    /**
-     * Finds the last default of each property. A child often overrides one without repeating the type.
-     *
-     * @param part has been mapped to a struct, so its references have no cycle
-     */
-    private void collectDefaults(JsonNode outer, JsonNode part, Map<String, JsonNode> defaults) {
-        JsonNode document = documentOf(part, outer);
-        if (part.has("$ref")) {
-            Target target = target(document, part.path("$ref").asText());
-            collectDefaults(target.document, target.part, defaults);
+    /** Returns the last default of each property. A child often overrides one without repeating the type, or allows only other values. */
+    private Map<String, JsonNode> lastDefaults(Target object) {
+        Map<String, JsonNode> defaults = new HashMap<>();
+        for (Target owner : parentsFirst(object)) {
+            owner.part.path("properties").forEachEntry((name, property) -> {
+                for (Target each : parentsFirst(new Target(owner.document, property))) {
+                    if (each.part.has("default")) {
+                        defaults.put(name, each.part.path("default"));
+                    } else if (defaults.containsKey(name) && forbids(each.part, defaults.get(name))) {
+                        defaults.put(name, NullNode.getInstance());
+                    }
+                }
+            });
         }
-        part.path("allOf").forEach(branch -> collectDefaults(document, branch, defaults));
-        part.path("properties").forEachEntry((name, property) -> {
-            if (property.has("default")) {
-                defaults.put(name, property.path("default"));
-            }
-        });
+        return defaults;
+    }
+
+    private static boolean forbids(JsonNode part, JsonNode value) {
+        Predicate<JsonNode> isSame = other -> other.isNumber() && value.isNumber()
+                ? other.decimalValue().compareTo(value.decimalValue()) == 0
+                : other.equals(value);
+        return (part.has("const") && !isSame.test(part.path("const")))
+                || (part.has("enum") && part.path("enum").valueStream().noneMatch(isSame));
+    }
+
+    /** Returns the parts that describe the same value as this one, each once, and itself last. */
+    private List<Target> parentsFirst(Target child) {
+        List<Target> found = new ArrayList<>();
+        addParentsFirst(child, Collections.newSetFromMap(new IdentityHashMap<>()), found);
+        return found;
+    }
+
+    private void addParentsFirst(Target child, Set<JsonNode> seen, List<Target> found) {
+        JsonNode part = child.part;
+        if (++parts > PARTS_MAX || !seen.add(part)) {
+            return;
+        }
+        JsonNode document = documentOf(part, child.document);
+        if (part.has("$ref")) {
+            addParentsFirst(target(document, part.path("$ref").asText()), seen, found);
+        }
+        List<JsonNode> choices = choicesBesideNull(part);
+        Stream.concat(part.path("allOf").valueStream(), choices.stream().filter(_ -> choices.size() == 1))
+                .forEach(parent -> addParentsFirst(new Target(document, parent), seen, found));
+        found.add(new Target(document, part));
+    }
+
+    private static JsonNode choices(JsonNode part) {
+        return part.path(part.has("oneOf") ? "oneOf" : "anyOf");
+    }
+
+    private static List<JsonNode> choicesBesideNull(JsonNode part) {
+        return choices(part)
+                .valueStream()
+                .filter(choice -> !choice.path("type").asText().equals("null"))
+                .toList();
     }
 
     /** The default of the later branch counts, which is that of the child. */

@@ -82,6 +82,7 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'type': 'object', 'properties': {'x': {}}, 'additionalProperties': {'type': 'integer'}",
                 "'type': 'object', 'properties': {'x': {}}, 'required': ['y']",
                 "'type': 'object', 'properties': {}",
+                "'type': 'object', 'properties': {'x': {}}, 'discriminator': 'x'",
                 "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'required': ['y']",
                 "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'patternProperties': {'^y': {'type': 'integer'}}",
                 "'$schema': 'https://json-schema.org/draft/2020-12/schema', 'allOf': [{'$dynamicRef': '#b'}, {'type': 'object', 'properties': {'x': {}}}], '$defs': {'b': {'$dynamicAnchor': 'b', 'properties': {'y': {}}}}",
@@ -190,13 +191,21 @@ class JsonSchemaConverterTest extends ConverterContract {
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         {'properties': {'k': {'default': null}}} |
-        {'$ref': '#/definitions/child'}          | child
+        {'properties': {'k': {'const': 'other'}}} |
+        {'properties': {'k': {'enum': ['base', 'other']}}} | base
+        {'$ref': '#/$defs/child'} | child
+        {'$ref': '#/$defs/child'}, {'allOf': [{'$ref': '#/$defs/base'}], 'properties': {'m': {}}} | child
+        {'properties': {'k': {'$ref': '#/$defs/k'}}} | child
+        {'properties': {'k': {'allOf': [{'$ref': '#/$defs/k'}]}}} | child
+        {'properties': {'k': {'oneOf': [{'type': 'null'}, {'type': 'string', 'default': 'child'}]}}} | child
         """)
-    void childOverridesADefaultWithNullOrThroughAReference(String child, @Nullable String expected) throws IOException {
-        String text =
-                "{'allOf': [{'type': 'object', 'properties': {'k': {'type': ['string', 'null'], 'default': 'base'}}}, "
-                        + child
-                        + "], 'definitions': {'child': {'type': 'object', 'properties': {'k': {'default': 'child'}}}}}";
+    void childrenDecideTheDefault(String children, @Nullable String expected) throws IOException {
+        String text = """
+            {'allOf': [{'$ref': '#/$defs/base'}, %s], '$defs': {
+             'base': {'type': 'object', 'properties': {'k': {'type': ['string', 'null'], 'default': 'base'}}},
+             'child': {'type': 'object', 'properties': {'k': {'default': 'child'}}},
+             'k': {'type': 'string', 'default': 'child'}}}
+            """.formatted(children);
 
         var row = (Struct) read(framed(new SchemaSource(SchemaType.JSON, text.replace('\'', '"')), "{}"))
                 .value();

@@ -68,13 +68,16 @@ final class StandbyPromoteCommand extends StandbySubcommand {
         } else if (lacksOffsets(status)) {
             throw CliException.failed(groupsBehind(status).orElseThrow() + " Then run this command again.");
         }
-        showHeldBack(status);
+        String advice = showHeldBack(status)
+                ? " To apply the delayed changes first, run 'millrace standby create' again with --keep 0s, and afterwards with the former time."
+                : "";
         if (!isConfirmed(
                 confirmation,
-                () -> isForced
-                        ? "This promotes this cluster without its primary."
-                        : "This makes the topics of " + status.primaryAddress()
-                                + " read-only, and promotes this cluster.")) {
+                () -> (isForced
+                                ? "This promotes this cluster without its primary."
+                                : "This makes the topics of " + status.primaryAddress()
+                                        + " read-only, and promotes this cluster.")
+                        + advice)) {
             return ExitCode.DONE;
         }
         admin.call(PromoteStandbyOperation.TYPE, new PromoteStandbyOperation.Request(isForced));
@@ -136,16 +139,18 @@ final class StandbyPromoteCommand extends StandbySubcommand {
                 .collect(Collectors.joining());
     }
 
-    private void showHeldBack(StandbyStatus status) {
+    /** Returns false if there are none. */
+    private boolean showHeldBack(StandbyStatus status) {
         List<StandbyStatus.Topic> topics = status.topics().stream()
                 .filter(topic -> !topic.heldBack().isEmpty())
                 .toList();
         if (!topics.isEmpty()) {
             err().println(
-                            "A promotion undoes these changes, which this cluster still delays. The other cluster does not get deleted records back. To apply them first, run 'millrace standby create' again with --keep 0s, and afterwards with the former time.");
+                            "A promotion undoes these changes, which this cluster still delays. The other cluster does not get deleted records back.");
             topics.forEach(topic -> err().println("  " + topic.name() + ": " + Table.printable(topic.heldBack())));
             err().flush();
         }
+        return !topics.isEmpty();
     }
 
     /** A broker's metadata can be from before the promotion began, but that broker shows a standby too. */

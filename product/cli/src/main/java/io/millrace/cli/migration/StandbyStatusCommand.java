@@ -48,14 +48,19 @@ final class StandbyStatusCommand extends StandbySubcommand {
                 .forEach(topic -> table.row(topic.name(), topic.state(), orNull(topic.lag()), orNull(topic.atRisk())));
         Stream<String> problems = Stream.concat(
                 Stream.of(status.problem()).filter(problem -> !problem.isEmpty()),
-                status.topics().stream()
-                        .filter(topic -> !topic.problem().isEmpty())
-                        .map(topic -> topic.name() + ": " + topic.problem()));
+                status.topics().stream().flatMap(topic -> remarks(topic).map(remark -> topic.name() + ": " + remark)));
         return "Standby of " + status.primaryAddress() + ": " + status.state() + '\n'
                 + (status.topics().isEmpty() ? "" : table.text())
                 + problems.map(problem -> Table.printable(problem) + '\n').collect(Collectors.joining())
                 + groupsBehind(status).map(text -> text + '\n').orElse("")
                 + possibleLoss(status) + '\n';
+    }
+
+    /** The problem of a deleted topic already names the delay. */
+    private static Stream<String> remarks(StandbyStatus.Topic topic) {
+        boolean isDelayed = !topic.heldBack().isEmpty() && topic.state().equals(StandbyStatus.FOLLOWING);
+        return Stream.of(topic.problem(), isDelayed ? topic.heldBack() + " The copy follows after its delay." : "")
+                .filter(remark -> !remark.isEmpty());
     }
 
     private static Map<String, @Nullable Object> fields(StandbyStatus.Topic topic) {

@@ -155,7 +155,8 @@ class StandbyContentsIT {
                     .assertSucceeded();
             primary.millrace("config", "set", "--topic", TIERED, "cleanup.policy=compact")
                     .assertSucceeded();
-            standby.awaitStatus("tiered: The primary compacts it");
+            standby.awaitStatus(
+                    "tiered: The primary compacts it", "purged: The primary has deleted its first 1 offsets");
             primary.write("later", List.of("copied"));
             Awaitility.await()
                     .atMost(Region.LIMIT)

@@ -187,7 +187,7 @@ class OperationTableTest {
                         .isEqualTo(403);
             } else if (name.equals(DescribeLoginOperation.TYPE.name())) {
                 assertThat(DescribeLoginOperation.TYPE.response().decode(reply.bodyOrThrow()))
-                        .isEqualTo(new DescribeLoginOperation.Login("User:ann", "", List.of(), false));
+                        .isEqualTo(new DescribeLoginOperation.Login("User:ann", "", List.of(), false, "127.0.0.1"));
             } else {
                 assertThatThrownBy(reply::bodyOrThrow, name).as(name).isInstanceOf(AuthorizationException.class);
             }

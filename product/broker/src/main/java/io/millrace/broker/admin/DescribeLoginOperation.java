@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Tells a client its own name and groups. It needs no permission, because it reveals nothing about others. */
+/** Tells a client its own name, groups and address. It needs no permission, because it reveals nothing about others. */
 public record DescribeLoginOperation(MetadataLog metadata) implements Operation<Empty, DescribeLoginOperation.Login> {
     public static final OperationType<Empty, Login> TYPE =
             OperationType.json("DescribeLogin", Empty.class, Login.class);
@@ -24,8 +24,9 @@ public record DescribeLoginOperation(MetadataLog metadata) implements Operation<
      * @param name for people; empty if the token has none, or there is no token
      * @param groups those of the token, and those that the cluster stores
      * @param isUnrestricted whether ACLs do not apply to the user
+     * @param host the client's address, as ACLs name it
      */
-    public record Login(String principal, String name, List<String> groups, boolean isUnrestricted) {}
+    public record Login(String principal, String name, List<String> groups, boolean isUnrestricted, String host) {}
 
     @Override
     public OperationType<Empty, Login> type() {
@@ -55,6 +56,7 @@ public record DescribeLoginOperation(MetadataLog metadata) implements Operation<
                         .distinct()
                         .sorted()
                         .toList(),
-                access.isUnrestricted()));
+                access.isUnrestricted(),
+                access.host()));
     }
 }

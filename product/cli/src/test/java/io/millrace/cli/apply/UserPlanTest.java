@@ -93,12 +93,12 @@ class UserPlanTest {
     void keepsAPasswordThatItCannotCompareOrLogsInWith() {
         cluster.resources.users().put("ann", Optional.empty());
 
-        cluster.logins = new Logins(Optional.empty(), Set.of(), Optional.of("It is Kafka."));
+        cluster.logins = new Logins(Optional.empty(), "127.0.0.1", Set.of(), Optional.of("It is Kafka."));
         Plan uncompared = cluster.plan(ann("${file:DIR/line}"), false);
         assertThat(uncompared.changes()).isEmpty();
         assertThat(uncompared.warnings()).singleElement().asString().endsWith("It is Kafka.");
 
-        cluster.logins = new Logins(Optional.of("ann"), Set.of(), Optional.empty());
+        cluster.logins = new Logins(Optional.of("ann"), "127.0.0.1", Set.of(), Optional.empty());
         assertThat(cluster.plan(ann("${file:DIR/line}"), false).problems())
                 .singleElement()
                 .asString()
@@ -109,7 +109,7 @@ class UserPlanTest {
     void prunesNeitherItsOwnLoginNorASuperUserNorAMemberInTheFiles() {
         Stream.of("admin", "job", "old")
                 .forEach(user -> cluster.resources.users().put(user, Optional.empty()));
-        cluster.logins = new Logins(Optional.of("job"), Set.of("User:admin"), Optional.empty());
+        cluster.logins = new Logins(Optional.of("job"), "127.0.0.1", Set.of("User:admin"), Optional.empty());
 
         Plan plan = cluster.plan("{prefixes: '*', users: {}}", true);
 
@@ -127,7 +127,7 @@ class UserPlanTest {
     void keepsASuperUserThatAGroupNames() {
         cluster.resources.users().put("root", Optional.empty());
         cluster.resources.userGroups().put("platform", new HashSet<>(Set.of("root")));
-        cluster.logins = new Logins(Optional.empty(), Set.of("Group:platform"), Optional.empty());
+        cluster.logins = new Logins(Optional.empty(), "127.0.0.1", Set.of("Group:platform"), Optional.empty());
 
         Plan plan = cluster.plan("{prefixes: '*', users: {}}", true);
 
@@ -138,7 +138,8 @@ class UserPlanTest {
     @Test
     void doesNotEndItsOwnAccessAsASuperUser() {
         cluster.resources.userGroups().put("platform", new HashSet<>(Set.of("root")));
-        cluster.logins = new Logins(Optional.of("root"), Set.of("Group:platform", "Group:next"), Optional.empty());
+        cluster.logins =
+                new Logins(Optional.of("root"), "127.0.0.1", Set.of("Group:platform", "Group:next"), Optional.empty());
 
         assertThat(cluster.plan("userGroups: {platform: [other]}", false).problems())
                 .singleElement()
@@ -157,7 +158,7 @@ class UserPlanTest {
                   - {principal: "Group:platform", cluster: true, operations: alter}
                   - {principal: "Group:oncall", topic: alerts, operations: read}
                 """);
-        shared.logins = new Logins(Optional.of("ops"), Set.of(), Optional.empty());
+        shared.logins = new Logins(Optional.of("ops"), "127.0.0.1", Set.of(), Optional.empty());
 
         assertThat(shared.plan("userGroups: {platform: [web]}", false).problems())
                 .hasSize(1);
@@ -184,12 +185,34 @@ class UserPlanTest {
                   - {principal: "User:ops", cluster: true, operations: alter}
                   - {principal: "Group:pay", role: owner, prefix: pay.}
                 """);
-        shared.logins = new Logins(Optional.of("ops"), Set.of(), Optional.empty());
+        shared.logins = new Logins(Optional.of("ops"), "127.0.0.1", Set.of(), Optional.empty());
 
         assertThat(shared.plan(file, file.contains("prefixes")).problems())
                 .singleElement()
                 .asString()
                 .contains("could not finish");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        127.0.0.1 | {prefixes: '*', acls: []} | 1
+        127.0.0.1 | {prefixes: '*', acls: [{principal: 'User:ops', cluster: true, operations: alter, host: 127.0.0.2}]} | 1
+        *         | {prefixes: '*', acls: [{principal: 'User:ops', cluster: true, operations: alter, host: 127.0.0.1}]} | 0
+        *         | acls: [{principal: 'User:*', cluster: true, operations: all, access: deny, host: 127.0.0.2}] | 0
+        *         | acls: [{principal: 'User:*', cluster: true, operations: all, access: deny, host: 127.0.0.1}] | 1
+        *         | acls: [{principal: 'User:*', cluster: true, operations: describe, access: deny}] | 1
+        """)
+    void judgesItsOwnAccessByItsAddress(String allowedHost, String file, int problems) {
+        ModelCluster shared = ModelCluster.of("""
+                acls:
+                  - {principal: "User:ops", cluster: true, operations: alter, host: "%s"}
+                  - {principal: "User:*", cluster: true, operations: all, access: deny, host: 127.0.0.9}
+                """.formatted(allowedHost));
+        shared.logins = new Logins(Optional.of("ops"), "127.0.0.1", Set.of(), Optional.empty());
+
+        assertThat(shared.plan(file, file.contains("prefixes")).problems())
+                .hasSize(problems)
+                .allMatch(problem -> problem.contains("could not finish"));
     }
 
     @Test

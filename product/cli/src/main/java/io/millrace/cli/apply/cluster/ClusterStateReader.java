@@ -2,6 +2,7 @@ package io.millrace.cli.apply.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
+import io.millrace.broker.admin.DescribeLoginOperation;
 import io.millrace.cli.apply.plan.ActualState;
 import io.millrace.cli.apply.plan.ClusterTraits;
 import io.millrace.cli.apply.plan.Prefixes;
@@ -189,7 +190,11 @@ public final class ClusterStateReader {
     }
 
     private ClusterTraits.Logins logins(Optional<String> own, boolean mayReadConfig, Optional<String> uncompared) {
-        return new ClusterTraits.Logins(own, mayReadConfig ? SuperUsers.of(admin) : Set.of(), uncompared);
+        String host = own.flatMap(_ ->
+                        ClusterAdmin.operations(admin).find(DescribeLoginOperation.TYPE, new OperationType.Empty()))
+                .map(DescribeLoginOperation.Login::host)
+                .orElse(ClusterTraits.Logins.ANY_HOST);
+        return new ClusterTraits.Logins(own, host, mayReadConfig ? SuperUsers.of(admin) : Set.of(), uncompared);
     }
 
     private void readUserGroups() {

@@ -38,11 +38,13 @@ public record ClusterTraits(
         Logins logins) {
     /**
      * @param own the user with whose password the command has logged in
+     * @param host the address that a broker sees of the command; {@link #ANY_HOST} if it does not tell
      * @param superUsers their principals, as far as the user may read them
      * @param uncompared the reason why the passwords of the files could not be compared
      */
-    public record Logins(Optional<String> own, Set<String> superUsers, Optional<String> uncompared) {
-        public static final Logins UNKNOWN = new Logins(Optional.empty(), Set.of(), Optional.empty());
+    public record Logins(Optional<String> own, String host, Set<String> superUsers, Optional<String> uncompared) {
+        public static final String ANY_HOST = "*";
+        public static final Logins UNKNOWN = new Logins(Optional.empty(), ANY_HOST, Set.of(), Optional.empty());
     }
 
     public Optional<String> name() {

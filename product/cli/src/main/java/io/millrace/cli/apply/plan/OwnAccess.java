@@ -7,7 +7,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.Resource;
@@ -45,8 +44,10 @@ final class OwnAccess {
         for (Change change : changes) {
             boolean changesAccess = apply(change);
             Optional<String> lost = Optional.empty();
-            if (changesAccess && atStart.mayAlterCluster() && !mayAlterCluster()) {
+            if (changesAccess && losesOnCluster(AclOperation.ALTER, atStart)) {
                 lost = Optional.of("Alter on the cluster");
+            } else if (changesAccess && losesOnCluster(AclOperation.DESCRIBE, atStart)) {
+                lost = Optional.of("Describe on the cluster");
             } else if (change.request() instanceof ChangeRequest.DeleteTopic
                     && atStart.mayDelete(change)
                     && !mayDelete(change)) {
@@ -57,7 +58,7 @@ final class OwnAccess {
                         change.id(),
                         "This command logs in as " + user + ", who would lose " + lost.get()
                                 + ", so it could not finish."
-                                + " Keep that access in the files, or log in as another user.");
+                                + " Keep that access in the files, or log in as another user. If the files keep it, add this change in a second run.");
                 return;
             }
         }
@@ -75,15 +76,15 @@ final class OwnAccess {
         };
     }
 
-    private boolean mayAlterCluster() {
-        return allows(AclOperation.ALTER, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
+    private boolean losesOnCluster(AclOperation operation, OwnAccess atStart) {
+        return !allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME)
+                && atStart.allows(operation, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     }
 
     private boolean mayDelete(Change topic) {
         return allows(AclOperation.DELETE, ResourceType.TOPIC, topic.id().name());
     }
 
-    /** The command does not know its own address, so the ACLs have to allow the operation for all hosts. */
     private boolean allows(AclOperation operation, ResourceType type, String name) {
         if (principals.stream().anyMatch(draft.cluster.logins().superUsers()::contains)) {
             return true;
@@ -92,13 +93,14 @@ final class OwnAccess {
                 .filter(acl -> acl.pattern().resourceType() == type
                         && principals.contains(acl.entry().principal()))
                 .toList();
-        var index = new AclIndex(own);
-        var self = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user);
-        List<KafkaPrincipal> all = principals.stream().map(Principals::parse).toList();
-        return Stream.concat(Stream.of("*"), own.stream().map(acl -> acl.entry().host()))
-                .distinct()
-                .allMatch(host -> Optional.ofNullable(index.decide(self, all, host, operation, type, name))
-                        .filter(AclDecision::allowed)
-                        .isPresent());
+        AclDecision decision = new AclIndex(own)
+                .decide(
+                        new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user),
+                        principals.stream().map(Principals::parse).toList(),
+                        draft.cluster.logins().host(),
+                        operation,
+                        type,
+                        name);
+        return decision != null && decision.allowed();
     }
 }

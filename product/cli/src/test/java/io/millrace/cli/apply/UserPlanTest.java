@@ -216,6 +216,33 @@ class UserPlanTest {
     }
 
     @Test
+    void knowsThatDeleteOnTheClusterAllowsDeletingTopics() {
+        String ofCluster = "{principal: 'User:ops', cluster: true, operations: %s}";
+        ModelCluster shared = ModelCluster.of("{topics: {old: {}}, acls: [" + ofCluster.formatted("all")
+                + ", {principal: 'User:ops', topic: '*', operations: all}]}");
+        shared.logins = new Logins(Optional.of("ops"), "127.0.0.1", Set.of(), Optional.empty());
+        String file = "{prefixes: '*', topics: {}, acls: [" + ofCluster + "]}";
+
+        assertThat(shared.plan(file.formatted("all"), true).problems()).isEmpty();
+        assertThat(shared.plan(file.formatted("alter"), true).problems())
+                .singleElement()
+                .asString()
+                .contains("delete this topic");
+    }
+
+    @Test
+    void refusesTheFirstAclOfTheClusterIfItEndsTheAccessOfEverybody() {
+        ModelCluster shared = ModelCluster.of("acls: [{principal: 'User:web', topic: orders, operations: read}]");
+        shared.brokerConfig.put("allow.everyone.if.no.acl.found", "true");
+        shared.logins = new Logins(Optional.of("ops"), "127.0.0.1", Set.of(), Optional.empty());
+        String file = "acls: [{principal: 'User:%s', cluster: true, operations: alter}]";
+
+        assertThat(shared.plan(file.formatted("ops"), false).problems()).isEmpty();
+        assertThat(shared.plan(file.formatted("web"), false).problems())
+                .anyMatch(problem -> problem.contains("would lose Alter"));
+    }
+
+    @Test
     void prunesAnOwnerWithItsAccessToDeadLetters() {
         ModelCluster owned = ModelCluster.of("""
                 acls:

@@ -1,5 +1,6 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.security.acl.AclDecision;
 import io.millrace.security.acl.AclIndex;
 import io.millrace.security.acl.Principals;
@@ -9,7 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
@@ -82,18 +85,21 @@ final class OwnAccess {
     }
 
     private boolean mayDelete(Change topic) {
-        return allows(AclOperation.DELETE, ResourceType.TOPIC, topic.id().name());
+        return allows(AclOperation.DELETE, ResourceType.TOPIC, topic.id().name())
+                || allows(AclOperation.DELETE, ResourceType.CLUSTER, Resource.CLUSTER_NAME);
     }
 
     private boolean allows(AclOperation operation, ResourceType type, String name) {
         if (principals.stream().anyMatch(draft.cluster.logins().superUsers()::contains)) {
             return true;
         }
-        List<AclBinding> own = acls.stream()
-                .filter(acl -> acl.pattern().resourceType() == type
-                        && principals.contains(acl.entry().principal()))
-                .toList();
-        AclDecision decision = new AclIndex(own)
+        var resource = new ResourcePatternFilter(type, name, PatternType.MATCH);
+        List<AclBinding> matching =
+                acls.stream().filter(acl -> resource.matches(acl.pattern())).toList();
+        if (matching.isEmpty()) {
+            return Boolean.parseBoolean(draft.cluster.brokerConfig().get(BrokerAclKeys.ALLOW_IF_NO_ACL_FOUND));
+        }
+        AclDecision decision = new AclIndex(matching)
                 .decide(
                         new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user),
                         principals.stream().map(Principals::parse).toList(),

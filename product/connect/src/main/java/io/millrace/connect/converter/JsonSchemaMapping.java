@@ -246,14 +246,13 @@ final class JsonSchemaMapping {
                                 .filter(branch -> !isPlain(branch) || !addsNothing(branch, MissingNode.getInstance())),
                         Stream.of(own).filter(_ -> !addsNothing(own, MissingNode.getInstance())))
                 .toList();
-        if (branches.size() == 1 && !isPlain(branches.getFirst())) {
-            return part.path("allOf")
-                    .valueStream()
-                    .map(branch -> branch.path("default"))
-                    .reduce(
-                            map(document, branches.getFirst(), isOptional),
-                            JsonSchemaMapping::withDefault,
-                            (_, last) -> last);
+        var whole = new Target(document, part);
+        if ((branches.size() == 1 && !isPlain(branches.getFirst())) || isNoObject(whole)) {
+            Schema common = branches.stream()
+                    .map(branch -> map(document, branch, isOptional))
+                    .reduce(JsonSchemaMapping::forBoth)
+                    .orElse(JSON_TEXT);
+            return withDefault(common, lastDefault(MissingNode.getInstance(), whole));
         }
         Map<String, Schema> fields = new LinkedHashMap<>();
         Map<String, Schema> onlyRestricted = new LinkedHashMap<>();
@@ -275,7 +274,7 @@ final class JsonSchemaMapping {
             }
         }
         onlyRestricted.forEach(fields::putIfAbsent);
-        Map<String, JsonNode> defaults = lastDefaults(new Target(document, part));
+        Map<String, JsonNode> defaults = lastDefaults(whole);
         fields.replaceAll(
                 (name, schema) -> withDefault(schema, defaults.getOrDefault(name, MissingNode.getInstance())));
         if (fields.isEmpty() || !(isObject || branches.stream().anyMatch(branch -> !isPlain(branch)))) {
@@ -290,17 +289,32 @@ final class JsonSchemaMapping {
     private Map<String, JsonNode> lastDefaults(Target object) {
         Map<String, JsonNode> defaults = new HashMap<>();
         for (Target owner : parentsFirst(object)) {
-            owner.part.path("properties").forEachEntry((name, property) -> {
-                for (Target each : parentsFirst(new Target(owner.document, property))) {
-                    if (each.part.has("default")) {
-                        defaults.put(name, each.part.path("default"));
-                    } else if (defaults.containsKey(name) && forbids(each.part, defaults.get(name))) {
-                        defaults.put(name, NullNode.getInstance());
-                    }
-                }
-            });
+            owner.part
+                    .path("properties")
+                    .forEachEntry((name, property) -> defaults.put(
+                            name,
+                            lastDefault(
+                                    defaults.getOrDefault(name, MissingNode.getInstance()),
+                                    new Target(owner.document, property))));
         }
         return defaults;
+    }
+
+    private JsonNode lastDefault(JsonNode inherited, Target value) {
+        JsonNode last = inherited;
+        for (Target each : parentsFirst(value)) {
+            if (each.part.has("default")) {
+                last = each.part.path("default");
+            } else if (!last.isMissingNode() && forbids(each.part, last)) {
+                last = NullNode.getInstance();
+            }
+        }
+        return last;
+    }
+
+    private boolean isNoObject(Target value) {
+        return parentsFirst(value).stream()
+                .anyMatch(each -> each.part.has("type") && !types(each.part).contains("object"));
     }
 
     private static boolean forbids(JsonNode part, JsonNode value) {
@@ -308,7 +322,9 @@ final class JsonSchemaMapping {
                 ? other.decimalValue().compareTo(value.decimalValue()) == 0
                 : other.equals(value);
         return (part.has("const") && !isSame.test(part.path("const")))
-                || (part.has("enum") && part.path("enum").valueStream().noneMatch(isSame));
+                || (part.has("enum") && part.path("enum").valueStream().noneMatch(isSame))
+                || (!choicesBesideNull(part).isEmpty()
+                        && choicesBesideNull(part).stream().allMatch(choice -> forbids(choice, value)));
     }
 
     /** Returns the parts that describe the same value as this one, each once, and itself last. */
@@ -344,16 +360,14 @@ final class JsonSchemaMapping {
                 .toList();
     }
 
-    /** The default of the later branch counts, which is that of the child. */
+    /** Returns a schema for the values that both allow. The caller decides the default. */
     private static Schema forBoth(Schema one, Schema other) {
         boolean isSimple = one.type().isPrimitive() && one.type() != Schema.Type.BYTES;
-        if (!one.equals(other) && !(isSimple && one.type() == other.type())) {
+        if (!(isSimple && one.type() == other.type())
+                && !withDefault(one, NullNode.getInstance()).equals(withDefault(other, NullNode.getInstance()))) {
             return JSON_TEXT;
         }
-        Schema stricter = one.isOptional() && !other.isOptional() ? other : one;
-        return other.defaultValue() == null || one.equals(other)
-                ? stricter
-                : ConnectValues.withDefault(stricter, other.defaultValue());
+        return one.isOptional() && !other.isOptional() ? other : one;
     }
 
     private static boolean isObject(JsonNode part) {

@@ -192,6 +192,7 @@ class JsonSchemaConverterTest extends ConverterContract {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
         {'properties': {'k': {'default': null}}} |
         {'properties': {'k': {'const': 'other'}}} |
+        {'properties': {'k': {'anyOf': [{'const': 'one'}, {'const': 'other'}]}}} |
         {'properties': {'k': {'enum': ['base', 'other']}}} | base
         {'$ref': '#/$defs/child'} | child
         {'$ref': '#/$defs/child'}, {'allOf': [{'$ref': '#/$defs/base'}], 'properties': {'m': {}}} | child
@@ -211,6 +212,22 @@ class JsonSchemaConverterTest extends ConverterContract {
                 .value();
 
         assertThat(row.get("k")).isEqualTo(expected);
+    }
+
+    @Test
+    void keepsTheTypeOfAPropertyThatTwoBranchesDeclare() throws IOException {
+        String text = """
+            {"allOf": [
+              {"type": "object", "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["a"]}}},
+              {"type": "object", "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["b"]},
+                                                "number": {"allOf": [{"type": "number", "default": 5}, {"type": "number", "minimum": 0}]}}}]}
+            """;
+
+        var row = (Struct)
+                read(framed(new SchemaSource(SchemaType.JSON, text), "{}")).value();
+
+        assertThat(row.get("list")).isEqualTo(List.of("b"));
+        assertThat(row.get("number")).isEqualTo(5.0);
     }
 
     @Test

@@ -230,10 +230,11 @@ class UserPlanTest {
                 .contains("delete this topic");
     }
 
-    @Test
-    void refusesTheFirstAclOfTheClusterIfItEndsTheAccessOfEverybody() {
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void refusesTheFirstAclOfTheClusterIfItEndsTheAccessOfEverybody(boolean mayReadSetting) {
         ModelCluster shared = ModelCluster.of("acls: [{principal: 'User:web', topic: orders, operations: read}]");
-        shared.brokerConfig.put("allow.everyone.if.no.acl.found", "true");
+        shared.brokerConfig.compute("allow.everyone.if.no.acl.found", (_, _) -> mayReadSetting ? "true" : null);
         shared.logins = new Logins(Optional.of("ops"), "127.0.0.1", Set.of(), Optional.empty());
         String file = "acls: [{principal: 'User:%s', cluster: true, operations: alter}]";
 

@@ -23,7 +23,11 @@ final class OwnAccess {
     private final Set<String> principals = new HashSet<>();
     private final Set<AclBinding> acls;
 
-    private OwnAccess(PlanDraft draft, String user) {
+    /** The value of allow.everyone.if.no.acl.found. */
+    private final boolean allowsWithoutAcl;
+
+    private OwnAccess(PlanDraft draft, String user, boolean allowsWithoutAcl) {
+        this.allowsWithoutAcl = allowsWithoutAcl;
         this.draft = draft;
         this.user = user;
         this.acls = new HashSet<>(draft.present.acls());
@@ -37,13 +41,21 @@ final class OwnAccess {
 
     /** @param changes in the order of their execution */
     static void check(PlanDraft draft, List<Change> changes) {
-        draft.cluster
-                .logins()
-                .own()
-                .ifPresent(user -> new OwnAccess(draft, user).follow(changes, new OwnAccess(draft, user)));
+        Optional<String> user = draft.cluster.logins().own();
+        if (user.isEmpty()) {
+            return;
+        }
+        // A user who may not read the setting has to keep the access with either value.
+        String setting = draft.cluster.brokerConfig().get(BrokerAclKeys.ALLOW_IF_NO_ACL_FOUND);
+        for (boolean value : setting == null ? List.of(false, true) : List.of(Boolean.parseBoolean(setting))) {
+            if (!new OwnAccess(draft, user.get(), value).follow(changes, new OwnAccess(draft, user.get(), value))) {
+                return;
+            }
+        }
     }
 
-    private void follow(List<Change> changes, OwnAccess atStart) {
+    /** Returns false if it has reported a problem. */
+    private boolean follow(List<Change> changes, OwnAccess atStart) {
         for (Change change : changes) {
             boolean changesAccess = apply(change);
             Optional<String> lost = Optional.empty();
@@ -62,9 +74,10 @@ final class OwnAccess {
                         "This command logs in as " + user + ", who would lose " + lost.get()
                                 + ", so it could not finish."
                                 + " Keep that access in the files, or log in as another user. If the files keep it, add this change in a second run.");
-                return;
+                return false;
             }
         }
+        return true;
     }
 
     /** Returns true if it may have changed the user's access. */
@@ -97,7 +110,7 @@ final class OwnAccess {
         List<AclBinding> matching =
                 acls.stream().filter(acl -> resource.matches(acl.pattern())).toList();
         if (matching.isEmpty()) {
-            return Boolean.parseBoolean(draft.cluster.brokerConfig().get(BrokerAclKeys.ALLOW_IF_NO_ACL_FOUND));
+            return allowsWithoutAcl;
         }
         AclDecision decision = new AclIndex(matching)
                 .decide(

@@ -15,6 +15,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
@@ -106,7 +107,9 @@ final class JsonSchemaMapping {
         } else if (!part.has("type") && (part.has("oneOf") || part.has("anyOf"))) {
             List<JsonNode> others = choicesBesideNull(part);
             boolean hasNull = others.size() < choices(part).size();
-            schema = others.size() == 1 ? map(document, others.getFirst(), isOptional || hasNull) : JSON_TEXT;
+            schema = others.size() == 1 || areLiteralsOfOneType(others)
+                    ? map(document, others.getFirst(), isOptional || hasNull)
+                    : JSON_TEXT;
         } else {
             schema = typed(document, part, isOptional);
         }
@@ -247,7 +250,7 @@ final class JsonSchemaMapping {
                         Stream.of(own).filter(_ -> !addsNothing(own, MissingNode.getInstance())))
                 .toList();
         var whole = new Target(document, part);
-        if ((branches.size() == 1 && !isPlain(branches.getFirst())) || isNoObject(whole)) {
+        if ((branches.size() == 1 && !isPlain(branches.getFirst())) || hasNoProperties(whole)) {
             Schema common = branches.stream()
                     .map(branch -> map(document, branch, isOptional))
                     .reduce(JsonSchemaMapping::forBoth)
@@ -312,13 +315,12 @@ final class JsonSchemaMapping {
         return last;
     }
 
-    private boolean isNoObject(Target value) {
-        return parentsFirst(value).stream()
-                .anyMatch(each -> each.part.has("type") && !types(each.part).contains("object"));
+    private boolean hasNoProperties(Target value) {
+        return parentsFirst(value).stream().noneMatch(each -> each.part.has("properties") || each.part.has("required"));
     }
 
     private static boolean forbids(JsonNode part, JsonNode value) {
-        Predicate<JsonNode> isSame = other -> other.isNumber() && value.isNumber()
+        Predicate<JsonNode> isSame = other -> (other.isNumber() && value.isNumber())
                 ? other.decimalValue().compareTo(value.decimalValue()) == 0
                 : other.equals(value);
         return (part.has("const") && !isSame.test(part.path("const")))
@@ -349,6 +351,11 @@ final class JsonSchemaMapping {
         found.add(new Target(document, part));
     }
 
+    private static boolean areLiteralsOfOneType(List<JsonNode> choices) {
+        return choices.stream().allMatch(choice -> choice.path("const").isValueNode() && !choice.has("default"))
+                && choices.stream().map(JsonSchemaMapping::types).distinct().count() == 1;
+    }
+
     private static JsonNode choices(JsonNode part) {
         return part.path(part.has("oneOf") ? "oneOf" : "anyOf");
     }
@@ -362,6 +369,9 @@ final class JsonSchemaMapping {
 
     /** Returns a schema for the values that both allow. The caller decides the default. */
     private static Schema forBoth(Schema one, Schema other) {
+        if (EnumSet.of(one.type(), other.type()).equals(EnumSet.of(Schema.Type.INT64, Schema.Type.FLOAT64))) {
+            return one.type() == Schema.Type.INT64 ? one : other;
+        }
         boolean isSimple = one.type().isPrimitive() && one.type() != Schema.Type.BYTES;
         if (!(isSimple && one.type() == other.type())
                 && !withDefault(one, NullNode.getInstance()).equals(withDefault(other, NullNode.getInstance()))) {

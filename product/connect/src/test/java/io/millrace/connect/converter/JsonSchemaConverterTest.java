@@ -220,6 +220,10 @@ class JsonSchemaConverterTest extends ConverterContract {
             {"allOf": [
               {"type": "object", "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["a"]}}},
               {"type": "object", "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["b"]},
+                                                "whole": {"allOf": [{"type": "number"}, {"type": "integer", "default": 3}]},
+                                                "literal": {"anyOf": [{"type": "number", "const": 1}, {"type": "number", "const": 2}], "default": 2},
+                                                "map": {"allOf": [{"type": "object", "additionalProperties": {"type": "integer"}},
+                                                                  {"type": "object", "additionalProperties": {"type": "integer"}, "default": {"b": 2}}]},
                                                 "number": {"allOf": [{"type": "number", "default": 5}, {"type": "number", "minimum": 0}]}}}]}
             """;
 
@@ -228,6 +232,9 @@ class JsonSchemaConverterTest extends ConverterContract {
 
         assertThat(row.get("list")).isEqualTo(List.of("b"));
         assertThat(row.get("number")).isEqualTo(5.0);
+        assertThat(row.get("whole")).isEqualTo(3L);
+        assertThat(row.get("literal")).isEqualTo(2.0);
+        assertThat(row.get("map")).isEqualTo(Map.of("b", 2L));
     }
 
     @Test

@@ -239,6 +239,12 @@ class UserPlanTest {
         String file = "acls: [{principal: 'User:%s', cluster: true, operations: alter}]";
 
         assertThat(shared.plan(file.formatted("ops"), false).problems()).isEmpty();
+        assertThat(shared.plan(
+                                file.formatted("ann")
+                                        .replace("}]", "}, {principal: 'User:ops', cluster: true, operations: alter}]"),
+                                false)
+                        .problems())
+                .isEmpty();
         assertThat(shared.plan(file.formatted("web"), false).problems())
                 .anyMatch(problem -> problem.contains("would lose Alter"));
     }

@@ -40,7 +40,13 @@ record AccessPlanner(PlanDraft draft) {
         Set<ResourcePattern> guarded =
                 draft.present.acls().stream().map(AclBinding::pattern).collect(Collectors.toSet());
         Set<String> principals = new HashSet<>();
-        for (AclBinding acl : AclText.sorted(draft.wanted.acls())) {
+        // Under allow.everyone.if.no.acl.found, the ACL of another user could end the access that the command needs for
+        // its own.
+        Optional<String> own = draft.cluster.logins().own().map(user -> "User:" + user);
+        Comparator<AclBinding> ownFirst =
+                Comparator.comparing(acl -> !own.equals(Optional.of(acl.entry().principal())));
+        for (AclBinding acl :
+                AclText.sorted(draft.wanted.acls()).stream().sorted(ownFirst).toList()) {
             if (!draft.present.acls().contains(acl)) {
                 draft.add(
                         Change.Action.CREATE,

@@ -178,9 +178,9 @@ public final class RecordBatchFormat {
         return size >= HEADER_SIZE && size <= limit - at && hasValidCrc(buffer, at);
     }
 
-    /** Whether a whole batch has the CRC that its header states. */
+    /** Whether a whole batch has the CRC that its header states. The CRC does not cover the magic, without which clients do not find it. */
     public static boolean hasValidCrc(ByteBuffer buffer, int at) {
-        return computeCrc(buffer, at) == crc(buffer, at);
+        return magic(buffer, at) == MAGIC_V2 && computeCrc(buffer, at) == crc(buffer, at);
     }
 
     /**

@@ -35,7 +35,9 @@ public final class SliceCheck {
             if (size > slice.sizeInBytes() - checked) {
                 return true;
             }
-            if (size < RecordBatchFormat.HEADER_SIZE || RecordBatchFormat.crc(chunk, at) != checksum(size)) {
+            if (size < RecordBatchFormat.HEADER_SIZE
+                    || RecordBatchFormat.magic(chunk, at) != RecordBatchFormat.MAGIC_V2
+                    || RecordBatchFormat.crc(chunk, at) != checksum(size)) {
                 slice.failedToRead(new IOException("the batch at byte " + checked + " of the slice is damaged"));
                 return false;
             }

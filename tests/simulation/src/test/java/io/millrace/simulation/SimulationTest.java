@@ -110,6 +110,7 @@ class SimulationTest {
     @ValueSource(
             longs = {
                 4581, // a leader rebuilds its producers from a damaged batch before the log start
+                16_689, // a restore point reads a batch whose magic has changed
                 612_890, // a zeroed sector at the start of a log ends behind the base offset of a batch
                 632_507, // the checker's first read of newly committed records fails at damage before them
                 701_853, // a restored topic gets its offsets back while a transaction commits a later one

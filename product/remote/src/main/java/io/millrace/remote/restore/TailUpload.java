@@ -172,22 +172,25 @@ public record TailUpload(PackWriter packs, Set<String> sparsePacks, RemoteChunks
         }
         long end = from;
         int at = 0;
-        while (batches.limit() - at >= RecordBatchFormat.HEADER_SIZE) {
-            int size = RecordBatchFormat.sizeInBytes(batches, at);
-            if (size < RecordBatchFormat.HEADER_SIZE
-                    || size > batches.limit() - at
-                    || RecordBatchFormat.lastOffset(batches, at) < end
-                    || !RecordBatchFormat.hasValidCrc(batches, at)) {
-                break;
+        while (RecordBatchFormat.isIntact(batches, at, batches.limit())) {
+            // The offsets lie outside the CRC. If two batches overlap, either can be the damaged one.
+            long last = RecordBatchFormat.lastOffset(batches, at);
+            if ((at == 0 ? last : RecordBatchFormat.baseOffset(batches, at)) < end
+                    || last >= log.end().offset()) {
+                throw damaged(log, from, end);
             }
-            end = RecordBatchFormat.lastOffset(batches, at) + 1;
-            at += size;
+            end = last + 1;
+            at += RecordBatchFormat.sizeInBytes(batches, at);
         }
         if (at == 0) {
-            var _ = log.suspect(from, from);
-            throw new CorruptRecordException("it has no intact batch at offset " + from);
+            throw damaged(log, from, from);
         }
         batches.limit(at);
         return Math.min(end, to);
+    }
+
+    private static CorruptRecordException damaged(PartitionLog log, long first, long last) {
+        var _ = log.suspect(first, last);
+        return new CorruptRecordException("it has no intact batch at offset " + last);
     }
 }

@@ -11,9 +11,11 @@ import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TransactionVerificationState;
+import io.millrace.storage.partition.RelocatableLog;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -21,8 +23,11 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.errors.OffsetMovedToTieredStorageException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TailUploadTest {
     private static final PointKeys KEYS = new PointKeys(new Uuid(1, 1));
@@ -178,6 +183,19 @@ class TailUploadTest {
 
         assertThat(savedValues()).containsExactly("a", "b", "c");
         assertThat(saved.chunks()).hasSize(2).startsWith(blocks.getFirst());
+    }
+
+    /** The second of three batches changes. */
+    @ParameterizedTest
+    @CsvSource({"16, 0", "7, 0", "7, 1", "3, 0", "30, 0"})
+    void savesNoDamagedBatchEvenIfItsChecksumMatches(int position, int bit) throws IOException {
+        append("a", "b", "c");
+        Path segment =
+                ((RelocatableLog) log).current().state().segments().get(0).log().path();
+        logs.disk().flipBit(segment, (int) log.sizeInBytes() / 3 + position, bit);
+
+        assertThatThrownBy(this::save).isInstanceOf(ApiException.class);
+        assertThat(saved.chunks()).isEmpty();
     }
 
     @Test

@@ -24,6 +24,7 @@ final class DelayingProxy implements AutoCloseable {
     private final ServerSocketChannel listener;
     private final int serverPort;
     private final Runnable delay;
+    private final Thread acceptor;
     private final LongAdder requests = new LongAdder();
 
     /** @param delay returns when a request may go on */
@@ -31,7 +32,7 @@ final class DelayingProxy implements AutoCloseable {
         this.listener = ServerSocketChannel.open().bind(LoopbackChannel.address(port), 1_000);
         this.serverPort = serverPort;
         this.delay = delay;
-        Thread.ofPlatform().daemon().start(this::accept);
+        this.acceptor = Thread.ofPlatform().daemon().start(this::accept);
     }
 
     /** Returns the number of requests since the last call. */
@@ -88,5 +89,10 @@ final class DelayingProxy implements AutoCloseable {
     @Override
     public void close() throws IOException {
         listener.close();
+        try {
+            acceptor.join(); // the port is free only when that thread has stopped waiting for a connection
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

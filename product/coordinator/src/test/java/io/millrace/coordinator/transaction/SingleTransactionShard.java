@@ -27,8 +27,9 @@ final class SingleTransactionShard {
     static final int TIMEOUT_MS = 1_000;
     static final SortedMap<String, List<Integer>> PARTITIONS = new TreeMap<>(java.util.Map.of("topic", List.of(0, 1)));
 
+    final UndoLog undo = new UndoLog();
     private final TransactionCoordinatorShard shard =
-            new TransactionCoordinatorShard(TransactionConfig.DEFAULTS, new UndoLog(), _ -> {});
+            new TransactionCoordinatorShard(TransactionConfig.DEFAULTS, undo, _ -> {});
     private Timestamps now = new Timestamps(1_000_000, 0);
 
     void advance(long ms) {

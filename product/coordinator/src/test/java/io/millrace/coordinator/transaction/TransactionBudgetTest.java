@@ -3,6 +3,7 @@ package io.millrace.coordinator.transaction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.ReplyHandle;
+import io.millrace.coordinator.UndoLogs;
 import io.millrace.coordinator.transaction.record.TransactionValue.Producer;
 import java.util.Map;
 import java.util.TreeMap;
@@ -17,6 +18,13 @@ class TransactionBudgetTest {
                 Map.of("topic", IntStream.range(0, partitions).boxed().toList()));
         shard.execute(new TransactionShardCommand.Add(
                 SingleTransactionShard.ID, producer, added, (short) 0, new ReplyHandle<>(error -> error)));
+    }
+
+    @Test
+    void countsAnIdForTheTeamThatHasItsName() {
+        var _ = shard.init(null);
+
+        assertThat(UndoLogs.lastOwner(shard.undo)).contains(SingleTransactionShard.ID);
     }
 
     @Test

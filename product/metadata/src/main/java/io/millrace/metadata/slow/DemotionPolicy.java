@@ -30,6 +30,10 @@ public final class DemotionPolicy {
     static final Duration RETURN_MAX = Duration.ofHours(1);
 
     private static final Duration REPORT_LIFETIME = Duration.ofSeconds(4);
+
+    /** The waits in a report can be this old. */
+    private static final Duration REPORT_HISTORY = Duration.ofSeconds(15);
+
     private static final int DEMOTION_FACTOR = 3;
     private static final int RETURN_FACTOR = 2;
     private static final int BACK_OFF = 4;
@@ -38,6 +42,9 @@ public final class DemotionPolicy {
 
     /** The last mark of each broker that was demoted within {@link #RETURN_MAX}. */
     private final Map<Integer, Seen> lastMarks = new HashMap<>();
+
+    /** When each broker was last seen fenced, within {@link #REPORT_HISTORY}. */
+    private final Map<Integer, Long> lastFenced = new HashMap<>();
 
     private final Map<Integer, Long> keepsUpSince = new HashMap<>();
     private Optional<Suspect> suspect = Optional.empty();
@@ -60,14 +67,18 @@ public final class DemotionPolicy {
 
     /** Called instead of {@link #decide} while another broker is the controller. The back-off so survives a change of the controller. */
     public void observe(ClusterImage image, long nowNanos) {
-        remember(SlowBrokers.marks(image), nowNanos);
+        remember(image, nowNanos);
         reports.clear();
         keepsUpSince.clear();
         suspect = Optional.empty();
     }
 
-    private void remember(List<Mark> marks, long nowNanos) {
-        marks.forEach(mark -> lastMarks.put(mark.brokerId(), new Seen(mark, nowNanos)));
+    private void remember(ClusterImage image, long nowNanos) {
+        image.brokers().keySet().stream()
+                .filter(id -> !image.isActiveBroker(id))
+                .forEach(id -> lastFenced.put(id, nowNanos));
+        lastFenced.values().removeIf(nanos -> nowNanos - nanos > REPORT_HISTORY.toNanos());
+        SlowBrokers.marks(image).forEach(mark -> lastMarks.put(mark.brokerId(), new Seen(mark, nowNanos)));
         lastMarks.values().removeIf(seen -> nowNanos - seen.nanos > RETURN_MAX.toNanos());
     }
 
@@ -83,14 +94,14 @@ public final class DemotionPolicy {
      */
     public Optional<Decision> decide(ClusterImage image, long minWaitMs, long nowNanos) {
         List<Mark> marks = SlowBrokers.marks(image);
-        remember(marks, nowNanos);
+        remember(image, nowNanos);
         reports.values().removeIf(received -> nowNanos - received.nanos > REPORT_LIFETIME.toNanos());
         if (minWaitMs == OFF) {
             return marks.stream().findFirst().map(mark -> new Decision.Return(mark.brokerId()));
         }
         Map<Integer, WorkReport> current = new HashMap<>();
         reports.forEach((id, received) -> current.put(id, received.report));
-        var comparison = new WaitComparison(current);
+        var comparison = new WaitComparison(current, lastFenced.keySet());
         Set<Integer> demoted = SlowBrokers.brokers(image);
         Optional<Decision> demotion = demotion(image, demoted, comparison, minWaitMs, nowNanos);
         return returning(image, marks, demoted, comparison, minWaitMs, nowNanos).or(() -> demotion);

@@ -25,6 +25,7 @@ final class WaitComparison {
     private static final int WARM_UP_FACTOR = 10;
 
     private final Map<Integer, WorkReport> reports;
+    private final Set<Integer> recentlyFenced;
     private final List<Wait> waits = new ArrayList<>();
 
     /** A wait is too long from {@code minMs} on, if it is also {@code factor} times that of the others. */
@@ -44,8 +45,12 @@ final class WaitComparison {
         }
     }
 
-    /** @param reports by broker id */
-    WaitComparison(Map<Integer, WorkReport> reports) {
+    /**
+     * @param reports by broker id
+     * @param recentlyFenced brokers that may have waited for followers which had another leader already
+     */
+    WaitComparison(Map<Integer, WorkReport> reports, Set<Integer> recentlyFenced) {
+        this.recentlyFenced = recentlyFenced;
         this.reports = reports;
         reports.forEach((reporter, report) -> report.waitMs().forEach((replica, ms) -> {
             long load = replica.equals(reporter)
@@ -75,7 +80,8 @@ final class WaitComparison {
         others.sort(Comparator.comparingLong(Wait::ms));
         List<Evidence> found = new ArrayList<>();
         for (Wait wait : own) {
-            if (wait.replica == brokerId && isLong(wait, limit)) {
+            boolean isCredible = wait.isFlush() || !recentlyFenced.contains(wait.reporter);
+            if (wait.replica == brokerId && isCredible && isLong(wait, limit)) {
                 long usualMs = usualMs(wait, others);
                 if (usualMs != Evidence.NO_COMPARISON && wait.ms >= limit.factor * usualMs) {
                     found.add(new Evidence(wait.isFlush() ? Symptom.DISK : Symptom.FOLLOWER, wait.ms, usualMs));

@@ -133,6 +133,28 @@ class DemotionPolicyTest {
     }
 
     @Test
+    void blamesNoFollowerForTheWaitsOfALeaderThatWasJustFenced() {
+        cluster.changeState(0, BrokerState.FENCED);
+        assertThat(after(1)).isEmpty();
+        cluster.changeState(0, BrokerState.UNFENCED);
+        linkMs.put(List.of(0, 2), 11_000L);
+
+        assertThat(after(17)).isEmpty();
+        assertThat(after(1)).containsExactly(2);
+    }
+
+    @Test
+    void demotesABrokerThatWasJustFencedForItsOwnDisk() {
+        cluster.changeState(0, BrokerState.FENCED);
+        assertThat(after(1)).isEmpty();
+        cluster.changeState(0, BrokerState.UNFENCED);
+        diskMs.put(0, 6_000L);
+
+        assertThat(after(3)).containsExactly(0);
+        assertThat(evidence().symptom()).isEqualTo(Symptom.DISK);
+    }
+
+    @Test
     void demotesOneEndOfASlowLink() {
         linkMs.put(List.of(0, 1), 200L);
         linkMs.put(List.of(1, 0), 200L);

@@ -28,7 +28,7 @@ class WaitComparisonTest {
     }
 
     private Optional<Evidence> evidence(Integer... demoted) {
-        return new WaitComparison(reports)
+        return new WaitComparison(reports, Set.of())
                 .judge(0, new Limit(40, 3), Set.of(demoted))
                 .map(Outlier::evidence);
     }

@@ -75,7 +75,19 @@ class NetworkFaultsIT {
         Network.prerequisite();
         Prerequisite.command("nft");
         network = Network.of(BROKERS);
-        cluster = StartedCluster.start("links", network.hosts(), Map.of("auto.balance.enable", "false"));
+        cluster = startCluster();
+    }
+
+    private static StartedCluster startCluster() {
+        return StartedCluster.start("links", network.hosts(), Map.of("auto.balance.enable", "false"));
+    }
+
+    /** A broker that is demoted again and again stays out of sync for up to an hour. */
+    private static void replaceClusterAfterADemotion() {
+        if (cluster.brokers().stream().anyMatch(broker -> broker.log().contains("Demoting broker"))) {
+            cluster.killIfAlive();
+            cluster = startCluster();
+        }
     }
 
     @AfterAll
@@ -137,6 +149,7 @@ class NetworkFaultsIT {
     }
 
     private static void check(Fault fault) {
+        replaceClusterAfterADemotion();
         QuorumInfo quorum = quorum();
         int victim = choose(fault.role(), quorum);
         int peer = fault.role() == Role.CONTROLLER ? choose(Role.VOTER, quorum) : quorum.leaderId();

@@ -1,5 +1,6 @@
 package io.millrace.broker.slow;
 
+import io.millrace.metadata.slow.WorkReport;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -26,7 +27,7 @@ final class NewReplicas {
         });
         gainedNanos.values().removeIf(nanos -> nowNanos - nanos >= BUSY_NANOS);
         recent.add(new Counts(nowNanos, replicas));
-        recent.removeIf(counts -> nowNanos - counts.nanos >= RecentWork.HISTORY.toNanos());
+        recent.removeIf(counts -> nowNanos - counts.nanos >= WorkReport.HISTORY.toNanos());
     }
 
     boolean keepBusy(int brokerId) {

@@ -19,7 +19,6 @@ import java.util.function.IntPredicate;
  * count, and a fault that comes and goes does. Of fewer waits it reports the longest, as a rare one. Pure; not thread-safe.
  */
 final class RecentWork {
-    static final Duration HISTORY = Duration.ofSeconds(15);
     static final int RANK = 4;
     static final Duration WARM_UP = Duration.ofMinutes(1);
 
@@ -47,7 +46,7 @@ final class RecentWork {
                 sources.diskBytes().getAsLong(),
                 sources.networkBytes().getAsLong());
         seconds.add(last);
-        seconds.removeIf(second -> nowNanos - second.endNanos >= HISTORY.toNanos());
+        seconds.removeIf(second -> nowNanos - second.endNanos >= WorkReport.HISTORY.toNanos());
         seconds.forEach(second -> second.waitNanos.keySet().removeIf(id -> !isJudged.test(id)));
         Second first = seconds.getFirst();
         long spanMs = Math.max(1, TimeUnit.NANOSECONDS.toMillis(nowNanos - first.endNanos));

@@ -31,9 +31,6 @@ public final class DemotionPolicy {
 
     private static final Duration REPORT_LIFETIME = Duration.ofSeconds(4);
 
-    /** The waits in a report can be this old. */
-    private static final Duration REPORT_HISTORY = Duration.ofSeconds(15);
-
     private static final int DEMOTION_FACTOR = 3;
     private static final int RETURN_FACTOR = 2;
     private static final int BACK_OFF = 4;
@@ -43,7 +40,7 @@ public final class DemotionPolicy {
     /** The last mark of each broker that was demoted within {@link #RETURN_MAX}. */
     private final Map<Integer, Seen> lastMarks = new HashMap<>();
 
-    /** When each broker was last seen fenced, within {@link #REPORT_HISTORY}. */
+    /** When each broker was last seen fenced, within {@link WorkReport#HISTORY}. */
     private final Map<Integer, Long> lastFenced = new HashMap<>();
 
     private final Map<Integer, Long> keepsUpSince = new HashMap<>();
@@ -67,18 +64,18 @@ public final class DemotionPolicy {
 
     /** Called instead of {@link #decide} while another broker is the controller. The back-off so survives a change of the controller. */
     public void observe(ClusterImage image, long nowNanos) {
-        remember(image, nowNanos);
+        remember(image, SlowBrokers.marks(image), nowNanos);
         reports.clear();
         keepsUpSince.clear();
         suspect = Optional.empty();
     }
 
-    private void remember(ClusterImage image, long nowNanos) {
+    private void remember(ClusterImage image, List<Mark> marks, long nowNanos) {
         image.brokers().keySet().stream()
                 .filter(id -> !image.isActiveBroker(id))
                 .forEach(id -> lastFenced.put(id, nowNanos));
-        lastFenced.values().removeIf(nanos -> nowNanos - nanos > REPORT_HISTORY.toNanos());
-        SlowBrokers.marks(image).forEach(mark -> lastMarks.put(mark.brokerId(), new Seen(mark, nowNanos)));
+        lastFenced.values().removeIf(nanos -> nowNanos - nanos > WorkReport.HISTORY.toNanos());
+        marks.forEach(mark -> lastMarks.put(mark.brokerId(), new Seen(mark, nowNanos)));
         lastMarks.values().removeIf(seen -> nowNanos - seen.nanos > RETURN_MAX.toNanos());
     }
 
@@ -94,7 +91,7 @@ public final class DemotionPolicy {
      */
     public Optional<Decision> decide(ClusterImage image, long minWaitMs, long nowNanos) {
         List<Mark> marks = SlowBrokers.marks(image);
-        remember(image, nowNanos);
+        remember(image, marks, nowNanos);
         reports.values().removeIf(received -> nowNanos - received.nanos > REPORT_LIFETIME.toNanos());
         if (minWaitMs == OFF) {
             return marks.stream().findFirst().map(mark -> new Decision.Return(mark.brokerId()));

@@ -1,5 +1,6 @@
 package io.millrace.metadata.slow;
 
+import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 
@@ -19,6 +20,9 @@ public record WorkReport(
         long networkBytesPerSecond,
         Map<Integer, Long> waitMs,
         Set<Integer> rare) {
+    /** The waits in a report can be this old. */
+    public static final Duration HISTORY = Duration.ofSeconds(15);
+
     public WorkReport {
         waitMs = Map.copyOf(waitMs);
         rare = Set.copyOf(rare);

@@ -5,7 +5,6 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.KeptTopicName;
 import io.millrace.protocol.UnknownTopicName;
@@ -211,12 +210,9 @@ public final class Replicas implements MetadataLog.ImageListener {
     private void update(TopicImage topic, ClusterImage image, ImageDelta delta) {
         TopicReplicas replicas = byName.get(topic.name());
         PartitionSettings settings = PartitionSettings.read(settingsSource, image, topic.name());
-        var role = new CopyRole(
-                StandbyMarks.of(image, topic.name()),
-                (log, offset) -> keeper.keep(log, offset, RecordKeeper.Reason.REWIND));
         boolean isNew = replicas == null;
         if (replicas == null || replicas.partitionCount() != topic.partitions().size()) {
-            replicas = withNewPartitions(topic, replicas, settings, role);
+            replicas = withNewPartitions(topic, replicas, settings);
             byId.put(topic.id(), replicas);
             byName.put(topic.name(), replicas);
         }
@@ -224,7 +220,7 @@ public final class Replicas implements MetadataLog.ImageListener {
             return;
         }
         for (int index : changedPartitions(topic, delta)) {
-            update(topic, replicas, index, settings, role);
+            update(topic, replicas, index, settings);
         }
     }
 
@@ -239,8 +235,7 @@ public final class Replicas implements MetadataLog.ImageListener {
                 : changed;
     }
 
-    private void update(
-            TopicImage topic, TopicReplicas replicas, int index, PartitionSettings settings, CopyRole role) {
+    private void update(TopicImage topic, TopicReplicas replicas, int index, PartitionSettings settings) {
         Partition partition = replicas.partition(index);
         PartitionImage image = topic.partitions().get(index);
         if (image.leader() == brokerId
@@ -254,10 +249,10 @@ public final class Replicas implements MetadataLog.ImageListener {
                 deletedTopicLogs.delete(partition.id());
             }
         } else if (partition == null) {
-            replicas.set(index, createIfAssigned(topic, index, settings, role));
-        } else if (!partition.copyRole().mark().equals(role.mark())) {
+            replicas.set(index, createIfAssigned(topic, index, settings));
+        } else if (!partition.copyRole().mark().equals(settings.mark())) {
             partition.stop(Errors.NOT_LEADER_OR_FOLLOWER);
-            replicas.set(index, createIfAssigned(topic, index, settings, role));
+            replicas.set(index, createIfAssigned(topic, index, settings));
         } else {
             partition.endInterruptedTransactions(
                     image,
@@ -267,23 +262,23 @@ public final class Replicas implements MetadataLog.ImageListener {
     }
 
     private TopicReplicas withNewPartitions(
-            TopicImage topic, @Nullable TopicReplicas existing, PartitionSettings settings, CopyRole role) {
+            TopicImage topic, @Nullable TopicReplicas existing, PartitionSettings settings) {
         int count = topic.partitions().size();
         AtomicReferenceArray<@Nullable Partition> partitions = new AtomicReferenceArray<>(count);
         for (int index = 0; index < count; index++) {
             Partition partition = existing == null ? null : existing.partition(index);
-            partitions.set(index, partition == null ? createIfAssigned(topic, index, settings, role) : partition);
+            partitions.set(index, partition == null ? createIfAssigned(topic, index, settings) : partition);
         }
         return new TopicReplicas(topic.name(), topic.id(), partitions);
     }
 
-    private @Nullable Partition createIfAssigned(
-            TopicImage topic, int index, PartitionSettings settings, CopyRole role) {
+    private @Nullable Partition createIfAssigned(TopicImage topic, int index, PartitionSettings settings) {
         PartitionImage image = topic.partitions().get(index);
         if (!image.replicas().contains(brokerId)) {
             return null;
         }
         TopicIdPartition id = new TopicIdPartition(topic.id(), index, topic.name());
+        var role = new CopyRole(settings.mark(), (log, offset) -> keeper.keep(log, offset, RecordKeeper.Reason.REWIND));
         Partition partition = new Partition(
                 id, logs, new LeaderAndEpoch(brokerId, image), settings.ofPartition(latest, topic.id(), index), role);
         boolean isNew = image.leaderEpoch() == 0 && image.inSync().contains(brokerId);

@@ -78,7 +78,11 @@ public final class TestConfigs {
     }
 
     public static LogConfig maxMessageBytes(int bytes) {
-        return with(Durability.DISK, TimestampType.CREATE_TIME, bytes, 1 << 30);
+        return maxMessageBytes(bytes, 1 << 30);
+    }
+
+    public static LogConfig maxMessageBytes(int bytes, int segmentBytes) {
+        return with(Durability.DISK, TimestampType.CREATE_TIME, bytes, segmentBytes);
     }
 
     private static LogConfig with(

@@ -139,10 +139,10 @@ public record TailUpload(PackWriter packs, Set<String> sparsePacks, RemoteChunks
         int size = 0;
         long offset = from;
         while (offset < to && size < CHUNK_BYTES / 2) {
-            ByteBuffer batches = read(log, offset, to, CHUNK_BYTES - size);
-            offset = endOfIntact(log, batches, offset, to);
-            parts.add(batches);
-            size += batches.remaining();
+            Read read = read(log, offset, to, CHUNK_BYTES - size);
+            offset = endOfIntact(log, read, offset, to);
+            parts.add(read.batches);
+            size += read.batches.remaining();
         }
         if (size > 0) {
             ByteBuffer joined = ByteBuffer.allocate(size);
@@ -152,12 +152,20 @@ public record TailUpload(PackWriter packs, Set<String> sparsePacks, RemoteChunks
         return offset;
     }
 
-    private static ByteBuffer read(PartitionLog log, long offset, long to, int bytesMax) {
+    /** @param upperOffset that of the following batch or segment, or the limit */
+    private record Read(ByteBuffer batches, long upperOffset) {}
+
+    private static Read read(PartitionLog log, long offset, long to, int bytesMax) {
         LogSlice slice = log.read(offset, bytesMax, new LogPosition(to, -1, -1), true);
+        if (slice.sizeInBytes() > bytesMax) {
+            // The upper offset of a too large batch is from its own header, and so checks nothing.
+            slice.release();
+            return read(log, offset, to, slice.sizeInBytes());
+        }
         try {
             ByteBuffer bytes = ByteBuffer.allocate(slice.sizeInBytes());
             slice.copyTo(bytes, 0);
-            return bytes.flip();
+            return new Read(bytes.flip(), slice.upperOffset());
         } catch (IOException e) {
             throw new KafkaStorageException("its log cannot be read: " + e.getMessage(), e);
         } finally {
@@ -166,7 +174,8 @@ public record TailUpload(PackWriter packs, Set<String> sparsePacks, RemoteChunks
     }
 
     /** Limits the buffer to its whole batches, checks them, and returns the offset behind them. */
-    private static long endOfIntact(PartitionLog log, ByteBuffer batches, long from, long to) {
+    private static long endOfIntact(PartitionLog log, Read read, long from, long to) {
+        ByteBuffer batches = read.batches;
         if (!batches.hasRemaining() && to <= log.compactedTo()) {
             return to;
         }
@@ -175,8 +184,7 @@ public record TailUpload(PackWriter packs, Set<String> sparsePacks, RemoteChunks
         while (RecordBatchFormat.isIntact(batches, at, batches.limit())) {
             // The offsets lie outside the CRC. If two batches overlap, either can be the damaged one.
             long last = RecordBatchFormat.lastOffset(batches, at);
-            if ((at == 0 ? last : RecordBatchFormat.baseOffset(batches, at)) < end
-                    || last >= log.end().offset()) {
+            if ((at == 0 ? last : RecordBatchFormat.baseOffset(batches, at)) < end || last >= read.upperOffset) {
                 throw damaged(log, from, end);
             }
             end = last + 1;

@@ -24,6 +24,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.OffsetMovedToTieredStorageException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -190,12 +191,27 @@ class TailUploadTest {
     @CsvSource({"16, 0", "7, 0", "7, 1", "3, 0", "30, 0"})
     void savesNoDamagedBatchEvenIfItsChecksumMatches(int position, int bit) throws IOException {
         append("a", "b", "c");
-        Path segment =
-                ((RelocatableLog) log).current().state().segments().get(0).log().path();
-        logs.disk().flipBit(segment, (int) log.sizeInBytes() / 3 + position, bit);
+        logs.disk().flipBit(firstSegment(log), (int) log.sizeInBytes() / 3 + position, bit);
 
         assertThatThrownBy(this::save).isInstanceOf(ApiException.class);
         assertThat(saved.chunks()).isEmpty();
+    }
+
+    /** A read ends at the end of a segment, before a batch that does not fit, or behind one that is too large. */
+    @ParameterizedTest
+    @CsvSource({"1000, 600", "100000000, 3000000", "100000000, 5000000"})
+    void savesNoRaisedOffsetAtTheEndOfARead(int segmentBytes, int batchBytes) throws IOException {
+        PartitionLog raised = logs.log(1, TestConfigs.maxMessageBytes(segmentBytes, segmentBytes));
+        logs.append(raised, Batches.sized(1, batchBytes));
+        logs.append(raised, Batches.batch(1, "a".repeat(batchBytes), "b", "c"));
+        saved = SavedPartition.empty(raised.partition());
+        logs.disk().flipBit(firstSegment(raised), Long.BYTES - 1, 0);
+
+        assertThatThrownBy(() -> save(raised, 4, (_, _) -> List.of())).isInstanceOf(CorruptRecordException.class);
+    }
+
+    private static Path firstSegment(PartitionLog log) {
+        return ((RelocatableLog) log).current().state().segments().get(0).log().path();
     }
 
     @Test

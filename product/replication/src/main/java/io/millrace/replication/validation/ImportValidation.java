@@ -56,7 +56,6 @@ public final class ImportValidation {
 
     private static boolean isIntact(ByteBuffer batches, int at) {
         return RecordBatchFormat.isIntact(batches, at, batches.limit())
-                && RecordBatchFormat.magic(batches, at) == RecordBatchFormat.MAGIC_V2
                 && RecordBatchFormat.compressionId(batches, at) <= CompressionType.ZSTD.id;
     }
 

@@ -26,7 +26,6 @@ record CopyParts(SegmentedLog log, LogRepairs.Source source) {
         int at = bytes.position();
         while (at < bytes.limit()) {
             if (!RecordBatchFormat.isIntact(bytes, at, bytes.limit())
-                    || RecordBatchFormat.magic(bytes, at) != RecordBatchFormat.MAGIC_V2
                     || RecordBatchFormat.baseOffset(bytes, at) < nextOffset) {
                 throw new CorruptRecordException("the batch at byte " + at + " of the copy is damaged");
             }

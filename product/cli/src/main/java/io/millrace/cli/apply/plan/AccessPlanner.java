@@ -3,6 +3,7 @@ package io.millrace.cli.apply.plan;
 import io.millrace.cli.acl.AclText;
 import io.millrace.cli.quota.QuotaTarget;
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.security.acl.Principals;
 import java.util.Comparator;
@@ -100,7 +101,7 @@ record AccessPlanner(PlanDraft draft) {
         if (draft.cluster.isOpen()) {
             return "the full access that all users have until the first ACL";
         }
-        if (Boolean.parseBoolean(draft.cluster.brokerConfig().get("allow.everyone.if.no.acl.found"))
+        if (Boolean.parseBoolean(draft.cluster.brokerConfig().get(BrokerAclKeys.ALLOW_IF_NO_ACL_FOUND))
                 && !guarded.contains(acl.pattern())) {
             return "the access that allow.everyone.if.no.acl.found gives to all users";
         }

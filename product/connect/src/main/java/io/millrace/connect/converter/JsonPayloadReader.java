@@ -57,14 +57,14 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
 
     /** @param leftOut gets the names of properties that their struct lacks */
     static @Nullable Object value(Schema schema, JsonNode json, Consumer<String> leftOut) {
-        if (json.isMissingNode() && schema.defaultValue() != null) {
-            return schema.defaultValue();
+        if (json.isMissingNode()) {
+            return ConnectValues.orDefault(schema, schema.defaultValue());
         }
-        if (json.isNull() && !schema.isOptional()) {
-            throw new DataException("it is null, which its schema does not allow");
-        }
-        if (json.isMissingNode() || json.isNull()) {
-            return ConnectValues.orDefault(schema, null);
+        if (json.isNull()) {
+            if (!schema.isOptional()) {
+                throw new DataException("it is null, which its schema does not allow");
+            }
+            return null;
         }
         try {
             return ConnectValues.toLogical(schema, present(schema, json, leftOut));
@@ -75,8 +75,7 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
 
     private static Object present(Schema schema, JsonNode json, Consumer<String> leftOut) {
         return switch (schema.type()) {
-            case INT8, INT16, INT32, INT64 ->
-                ConnectValues.integer(schema.type(), number(json).longValueExact());
+            case INT8, INT16, INT32, INT64 -> ConnectValues.integer(schema.type(), integer(json));
             case FLOAT32 -> finite(number(json).floatValue());
             case FLOAT64 -> finite(number(json).doubleValue());
             case BOOLEAN -> expect(json, json.isBoolean(), "a boolean").booleanValue();
@@ -99,6 +98,14 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
 
     private static BigDecimal number(JsonNode json) {
         return expect(json, json.isNumber(), "a number").decimalValue();
+    }
+
+    private static long integer(JsonNode json) {
+        return expect(
+                        json,
+                        json.canConvertToExactIntegral() && json.canConvertToLong(),
+                        "an integer of at most 64 bits with a sign")
+                .longValue();
     }
 
     private static Number finite(Number number) {

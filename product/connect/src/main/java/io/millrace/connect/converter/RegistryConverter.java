@@ -100,7 +100,7 @@ public abstract class RegistryConverter implements Converter {
             return FramedBytes.withPrefix(
                     known.id(), known.writer().messageIndexes(), known.writer().write(value));
         } catch (IOException | InvalidSchemaException | DataException | ClassCastException e) {
-            throw failure("write", topic, e);
+            throw new DataException(failure("write", topic, e), e);
         }
     }
 
@@ -181,7 +181,11 @@ public abstract class RegistryConverter implements Converter {
             Reading reading = reading(framed.id());
             return reading.reader().read(framed.payload(reading.schema()));
         } catch (IOException | InvalidSchemaException | SchemaMismatchException | DataException e) {
-            throw failure("read", topic, e);
+            // Kafka Connect does not tell a converter the partition and the offset.
+            throw new DataException(
+                    failure("read", topic, e)
+                            + ". To have the worker log the record's partition and offset, set errors.log.enable=true and errors.log.include.messages=true",
+                    e);
         }
     }
 
@@ -241,11 +245,9 @@ public abstract class RegistryConverter implements Converter {
         return status == 408 || status == 429 || (status >= 500 && status != RegistryErrorException.NO_REGISTRY);
     }
 
-    private DataException failure(String action, String topic, Exception cause) {
-        return new DataException(
-                "Cannot " + action + " a " + part.label() + " of topic '" + topic + "' as " + type.label() + ": "
-                        + Objects.toString(cause.getMessage(), "it ends too early"),
-                cause);
+    private String failure(String action, String topic, Exception cause) {
+        return "Cannot " + action + " a " + part.label() + " of topic '" + topic + "' as " + type.label() + ": "
+                + Objects.toString(cause.getMessage(), "it ends too early");
     }
 
     private ConverterSettings settings() {

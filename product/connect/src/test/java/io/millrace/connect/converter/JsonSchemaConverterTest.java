@@ -237,6 +237,30 @@ class JsonSchemaConverterTest extends ConverterContract {
         assertThat(row.get("map")).isEqualTo(Map.of("b", 2L));
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
+        {'type': 'integer', 'enum': [1]}, {'type': 'integer', 'enum': [2, 3]} | INT64 | false
+        {'type': 'integer', 'const': 1}, {'oneOf': [{'type': 'integer', 'const': 2}, {'type': 'null'}], 'title': 'More'} | INT64 | true
+        {'anyOf': [{'type': 'number', 'const': 1}, {'type': 'number', 'const': 2}]}, {'type': 'number', 'const': 0.5} | FLOAT64 | false
+        {'type': 'integer', 'enum': [2]}, {'type': 'number', 'enum': [0.5]} | STRING | true
+        {'type': 'integer', 'enum': [2]}, {'type': 'integer', 'enum': [1, null], 'nullable': true} | STRING | true
+        """)
+    void keepsTheCommonTypeOfLiterals(String choices, Schema.Type type, boolean isOptional) throws IOException {
+        var source = new SchemaSource(SchemaType.JSON, "{\"anyOf\": [" + choices.replace('\'', '"') + "]}");
+
+        assertThat(read(framed(source, "2")).schema())
+                .extracting(Schema::type, Schema::isOptional)
+                .containsExactly(type, isOptional);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"9223372036854775808", "-9223372036854775809", "1e19", "0.5", "1e-999999999"})
+    void namesTheLimitOfIntegers(String json) throws IOException {
+        byte[] record = framed(new SchemaSource(SchemaType.JSON, "{\"type\": \"integer\"}"), json);
+
+        assertThatThrownBy(() -> read(record)).hasMessageContaining("is not an integer of at most 64 bits");
+    }
+
     @Test
     void readsJacksonsDescriptionOfAnyValueAsText() throws IOException {
         String text = """

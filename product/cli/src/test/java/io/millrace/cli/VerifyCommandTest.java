@@ -193,7 +193,8 @@ class VerifyCommandTest {
 
         assertThat(commands.run("topic give-up lost"))
                 .containsPattern("0 +1 +1 +0 +no intact copy")
-                .contains("add --execute");
+                .contains("add --execute.");
+        assertThat(commands.run("topic give-up lost --dry-run --yes")).contains("add --execute instead of --dry-run.");
         assertThat(commands.onTerminal("n\n", ExitCode.FAILED, "topic give-up lost"))
                 .contains("partition 0 on broker 0: 1 to 1");
         commands.run(ExitCode.USAGE, "topic give-up lost --partition 1");

@@ -68,7 +68,8 @@ final class AclActivateCommand extends AdminCommand {
             print(
                     groups.isEmpty()
                             ? "No group is inactive.\n"
-                            : "Nothing has changed. Remove the ACLs that are outdated, and run this again with --execute.\n");
+                            : "Nothing has changed. Remove the ACLs that are outdated, and run this again with "
+                                    + confirmation.executeOption() + ".\n");
         }
     }
 

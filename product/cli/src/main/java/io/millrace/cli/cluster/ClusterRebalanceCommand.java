@@ -64,7 +64,10 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
         if (json) {
             printAsJson(plan);
         } else {
-            print(text(layout, plan, execute));
+            print(text(
+                    layout,
+                    plan,
+                    execute ? "" : " Run this again with " + confirmation.executeOption() + " to move them."));
         }
         if (!moves.isEmpty()) {
             confirmation.ask(() -> json ? summary(moves) + '.' : "");
@@ -93,7 +96,8 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
         plan.remaining().forEach(each -> printProgress("Not balanced: " + each + '.'));
     }
 
-    static String text(ClusterLayout layout, RebalancePlan plan, boolean execute) {
+    /** @param nextStep follows the summary of the moves */
+    static String text(ClusterLayout layout, RebalancePlan plan, String nextStep) {
         List<ReplicaMove> moves = plan.moves();
         String remaining =
                 plan.remaining().stream().map(each -> "  " + each + '\n').collect(Collectors.joining());
@@ -112,7 +116,9 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
                         : "The plan includes " + plan.pinned()
                                 + " pinned partition(s). --keep-pinned leaves them out.\n")
                 + summary(moves)
-                + (execute ? ".\n" : ". Run this again with --execute to move them.\n");
+                + '.'
+                + nextStep
+                + '\n';
     }
 
     private static String reasons(RebalancePlan plan) {

@@ -69,7 +69,8 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
             }
             String nextStep = execute
                     ? "Start the broker as usual. The old metadata is kept in " + metaDirectory() + ".\n"
-                    : "Nothing was changed. If the other brokers are lost for good, run this again with --execute.\n";
+                    : "Nothing was changed. If the other brokers are lost for good, run this again with "
+                            + confirmation.executeOption() + ".\n";
             printTextOrJson(findings(recovery, plan, execute) + nextStep, toJson(recovery, plan));
             return ExitCode.DONE;
         } catch (IOException e) {
@@ -100,7 +101,8 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                         + (execute
                                 ? "Start the broker, check these settings, and run 'millrace topic unknown'. The old metadata is kept in "
                                         + metaDirectory() + '.'
-                                : "Nothing was changed. To continue with this metadata, run this again with --execute."),
+                                : "Nothing was changed. To continue with this metadata, run this again with "
+                                        + confirmation.executeOption() + "."),
                 "clusterId",
                 image.clusterId().toString(),
                 "broker",

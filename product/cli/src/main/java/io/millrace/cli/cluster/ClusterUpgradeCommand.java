@@ -72,7 +72,7 @@ final class ClusterUpgradeCommand extends AdminCommand {
         }
     }
 
-    static String text(FeatureLevels levels, boolean executed) {
+    private String text(FeatureLevels levels, boolean executed) {
         if (!levels.canUpgrade()) {
             return "The cluster has feature level " + levels.cluster() + ", the highest that all brokers support.";
         }
@@ -80,6 +80,7 @@ final class ClusterUpgradeCommand extends AdminCommand {
                 ? "The cluster now has feature level " + levels.highestCommon() + "."
                 : "The cluster has feature level " + levels.cluster() + ". All brokers support "
                         + levels.highestCommon()
-                        + ": run this again with --execute to enable it. It cannot be lowered.";
+                        + ": run this again with " + confirmation.executeOption()
+                        + " to enable it. It cannot be lowered.";
     }
 }

@@ -39,6 +39,11 @@ public class Confirmation {
         public boolean isDryRun() {
             return dryRun || !(yes || Terminal.isStdinTerminal());
         }
+
+        /** For the advice after a dry run. {@code --dry-run} takes precedence over {@code --execute}. */
+        public String executeOption() {
+            return dryRun ? "--execute instead of --dry-run" : "--execute";
+        }
     }
 
     public boolean isDryRun() {

@@ -10,18 +10,27 @@ record RangePart(long first, long last, String state) {
     private static final String GIVEN_UP = "given_up";
     private static final String COPIED = "copied_from_replica";
 
-    /** Divides a range into the parts that were given up, and those that a last attempt has repaired. */
+    /**
+     * Divides a range into the parts that were given up, and those that a last attempt has repaired.
+     *
+     * @param givenUp may overlap each other, and reach beyond the range
+     */
     static List<RangePart> split(LogRepairs.Offsets range, List<LogRepairs.Offsets> givenUp) {
         List<RangePart> parts = new ArrayList<>();
         long next = range.first();
         for (LogRepairs.Offsets lost : givenUp.stream()
                 .sorted(Comparator.comparingLong(LogRepairs.Offsets::first))
                 .toList()) {
-            if (next < lost.first()) {
-                parts.add(new RangePart(next, lost.first() - 1, COPIED));
+            long first = Math.max(next, lost.first());
+            long last = Math.min(range.last(), lost.last());
+            if (first > last) {
+                continue;
             }
-            parts.add(new RangePart(lost.first(), lost.last(), GIVEN_UP));
-            next = lost.last() + 1;
+            if (next < first) {
+                parts.add(new RangePart(next, first - 1, COPIED));
+            }
+            parts.add(new RangePart(first, last, GIVEN_UP));
+            next = last + 1;
         }
         if (next <= range.last()) {
             parts.add(new RangePart(next, range.last(), COPIED));

@@ -41,7 +41,8 @@ final class TopicDiscardCommand extends UnknownLogsCommand {
         printResult(
                 (execute
                                 ? "Deleted " + found + '.'
-                                : "Nothing was changed. To delete " + found + " for good, add --execute.")
+                                : "Nothing was changed. To delete " + found + " for good, add "
+                                        + confirmation.executeOption() + ".")
                         + (missingBrokers.isEmpty()
                                 ? ""
                                 : " The brokers " + missingBrokers + " did not answer, and keep theirs."),

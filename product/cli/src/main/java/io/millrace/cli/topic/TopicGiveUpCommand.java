@@ -12,6 +12,7 @@ import io.millrace.cli.report.ActivityClient;
 import io.millrace.storage.LogRepairs;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,10 +75,11 @@ final class TopicGiveUpCommand extends AdminCommand {
         }
         Table table = new Table("PARTITION", "FIRST-OFFSET", "LAST-OFFSET", "BROKER", execute ? "RESULT" : "STATE");
         List<Map<String, Object>> ranges = new ArrayList<>();
+        Map<Integer, List<LogRepairs.Offsets>> lostByPartition = new HashMap<>();
         try {
             for (DamageRow row : rows) {
                 for (RangePart part : execute
-                        ? giveUp(admin, row)
+                        ? giveUp(admin, row, lostByPartition.computeIfAbsent(row.partition(), _ -> new ArrayList<>()))
                         : List.of(new RangePart(row.firstOffset(), row.lastOffset(), row.state()))) {
                     table.row(
                             row.partition(),
@@ -133,7 +135,8 @@ final class TopicGiveUpCommand extends AdminCommand {
         return fields;
     }
 
-    private List<RangePart> giveUp(Admin admin, DamageRow row) {
+    /** @param lost what the partition's replicas have given up so far, and gets more. A later replica copies the gaps, not records */
+    private List<RangePart> giveUp(Admin admin, DamageRow row, List<LogRepairs.Offsets> lost) {
         var whole = new LogRepairs.Offsets(row.firstOffset(), row.lastOffset());
         var request =
                 new GiveUpOperation.Request(row.broker(), topic, row.partition(), whole.first(), whole.last(), force);
@@ -153,7 +156,8 @@ final class TopicGiveUpCommand extends AdminCommand {
             throw CliException.failed("The damage of partition " + row.partition() + " reaches beyond the offsets "
                     + whole + ". Run the command again.");
         }
-        return RangePart.split(whole, givenUp);
+        lost.addAll(givenUp);
+        return RangePart.split(whole, lost);
     }
 
     private static boolean overlap(DamageRow one, DamageRow other) {
@@ -174,7 +178,8 @@ final class TopicGiveUpCommand extends AdminCommand {
                                 + (force
                                         ? " A replica that returns with the others keeps them, and shows them when it leads."
                                         : "")
-                        : "Nothing was changed. To lose the records at these offsets for good, add --execute.")
+                        : "Nothing was changed. To lose the records at these offsets for good, add "
+                                + confirmation.executeOption() + ".")
                 + missing;
     }
 }

@@ -25,7 +25,8 @@ class RebalancePlanTest {
                         .boxed()
                         .collect(Collectors.toMap(
                                 index -> new TopicPartition("t", index), index -> leadersInSync[index])));
-        return ClusterRebalanceCommand.text(layout, RebalancePlan.fromLayout(layout), false);
+        return ClusterRebalanceCommand.text(
+                layout, RebalancePlan.fromLayout(layout), " Run this again with --execute.");
     }
 
     @Test

@@ -21,6 +21,22 @@ class RangePartTest {
     }
 
     @Test
+    void countsWhatOtherReplicasHaveGivenUpOnceAndOnlyWithinTheRange() {
+        assertThat(RangePart.split(
+                        RANGE,
+                        List.of(
+                                new Offsets(2, 3),
+                                new Offsets(8, 12),
+                                new Offsets(11, 12),
+                                new Offsets(18, 25),
+                                new Offsets(30, 31))))
+                .containsExactly(
+                        new RangePart(10, 12, "given_up"),
+                        new RangePart(13, 17, "copied_from_replica"),
+                        new RangePart(18, 19, "given_up"));
+    }
+
+    @Test
     void keepsARangeWithOneResultWhole() {
         assertThat(RangePart.split(RANGE, List.of(RANGE))).containsExactly(new RangePart(10, 19, "given_up"));
         assertThat(RangePart.split(RANGE, List.of())).containsExactly(new RangePart(10, 19, "copied_from_replica"));

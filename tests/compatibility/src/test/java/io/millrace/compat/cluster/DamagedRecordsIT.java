@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
 import io.millrace.compat.JavaClients;
+import io.millrace.compat.Prerequisite;
 import io.millrace.compat.StartedCluster;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -30,6 +32,10 @@ import org.junit.jupiter.api.io.TempDir;
 class DamagedRecordsIT {
     private static final List<String> VALUES =
             IntStream.range(0, 10).mapToObj(i -> "amount=" + i + "000").toList();
+
+    /** Answers when the file with the answer exists. */
+    private static final String ANSWER_ON_A_TERMINAL = """
+        (until cat answer 2>/dev/null | grep .; do sleep 0.1; done) | script --quiet --command '"$MILLRACE" $ARGUMENTS' /dev/null""";
 
     private StartedCluster cluster;
 
@@ -109,6 +115,46 @@ class DamagedRecordsIT {
                 .extracting(ConsumerRecord::offset)
                 .containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
         assertThat(segment(2, topic)).hasSameBinaryContentAs(segment(0, topic));
+    }
+
+    @Test
+    void givesUpOnlyThePartOfARangeThatAReturnedReplicaLacksToo(@TempDir Path directory) throws Exception {
+        Prerequisite.command("script");
+        String topic = filledTopic();
+        cluster.broker(2).stop();
+        damage(2, topic, 4);
+        for (int broker = 0; broker < 2; broker++) {
+            damage(broker, topic, 4);
+            damage(broker, topic, 5);
+        }
+        millrace("cluster", "verify", "--topic", topic).assertFailed();
+        ForkedCommand.Running question = ForkedCommand.of("sh", "-c", ANSWER_ON_A_TERMINAL)
+                .environment("MILLRACE", Checkout.root().resolve("millrace").toString())
+                .environment(
+                        "ARGUMENTS",
+                        "topic give-up " + topic + " --timeout 60 --bootstrap "
+                                + cluster.broker(0).bootstrap())
+                .directory(directory)
+                .start();
+        String result;
+        try {
+            await().atMost(JavaClients.LIMIT).until(() -> question.outSoFar().contains("on broker 1: 4 to 5"));
+        } finally {
+            cluster.broker(2).startAgain();
+            Files.writeString(directory.resolve("answer"), "y\n");
+            result = question.result(JavaClients.LIMIT).out();
+        }
+
+        for (int broker = 0; broker < 2; broker++) {
+            assertThat(result)
+                    .containsPattern("4 +4 +" + broker + " +given up")
+                    .containsPattern("5 +5 +" + broker + " +copied from replica");
+        }
+        cluster.awaitInSync(topic);
+        millrace("cluster", "verify", "--topic", topic).assertSucceeded();
+        assertThat(cluster.clients().readAll(topic, 1))
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
     }
 
     private String filledTopic() throws Exception {

@@ -492,7 +492,7 @@ class ConnectCommandsTest {
         root.run("topic create lossy");
         root.run("connector create " + sink("lossy", "value.converter", "org.apache.kafka.connect.json.JsonConverter")
                 + " --set value.converter.schemas.enable=false --set errors.tolerance=all --set errors.deadletterqueue.topic.name=lossy.dead"
-                + " --set errors.deadletterqueue.topic.replication.factor=1"
+                + " --set errors.deadletterqueue.topic.replication.factor=-1"
                 + " --set consumer.override.group.protocol=consumer"); // it refuses a session timeout
         produce("lossy", "no JSON", "nor this");
 

@@ -2,7 +2,9 @@ package io.millrace.connect.converter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.BooleanNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -12,6 +14,10 @@ final class JsonSchemaKeywords {
     /** These describe properties without naming them. True says no more than their absence, and most sinks need a struct. */
     private static final List<String> OPENING =
             List.of("additionalProperties", "unevaluatedProperties", "patternProperties", "discriminator");
+
+    private static final List<String> SINGLE_CONDITIONS = List.of("if", "then", "else");
+    private static final List<String> GROUPS_OF_CONDITIONS =
+            List.of("oneOf", "anyOf", "dependentSchemas", "dependentRequired", "dependencies");
 
     private JsonSchemaKeywords() {}
 
@@ -48,9 +54,21 @@ final class JsonSchemaKeywords {
     /** The schemas that apply to the same value in some cases. An array among them has the names of required properties. */
     private static Stream<JsonNode> conditions(JsonNode part) {
         return Stream.concat(
-                Stream.of("if", "then", "else").filter(part::has).map(part::path),
-                Stream.of("oneOf", "anyOf", "dependentSchemas", "dependentRequired", "dependencies")
+                SINGLE_CONDITIONS.stream().filter(part::has).map(part::path),
+                GROUPS_OF_CONDITIONS.stream()
                         .flatMap(keyword -> part.path(keyword).valueStream()));
+    }
+
+    /** Returns a branch of an object without its conditions, if those only restrict the declared properties. A single choice is a parent. */
+    static JsonNode withoutRestrictions(JsonNode branch, JsonNode declared) {
+        if (!(branch instanceof ObjectNode keywords)
+                || declared.isEmpty()
+                || choicesBesideNull(branch).size() == 1
+                || !conditions(branch).allMatch(each -> addsNothing(each, declared))) {
+            return branch;
+        }
+        ObjectNode copy = JsonNodeFactory.instance.objectNode().setAll(keywords);
+        return copy.remove(SINGLE_CONDITIONS).remove(GROUPS_OF_CONDITIONS);
     }
 
     /** Whether a schema declares neither properties nor items. */
@@ -140,15 +158,24 @@ final class JsonSchemaKeywords {
                 .toList();
     }
 
-    static boolean areLiteralsOfOneType(List<JsonNode> choices) {
+    /** Returns a schema with the common type of the choices. It is missing unless they are literals of one type. */
+    static JsonNode typeOfLiterals(List<JsonNode> choices) {
         return choices.stream().allMatch(JsonSchemaKeywords::hasOnlyLiterals)
-                && choices.stream().map(JsonSchemaKeywords::types).distinct().count() == 1;
+                        && choices.stream()
+                                        .map(JsonSchemaKeywords::types)
+                                        .distinct()
+                                        .count()
+                                == 1
+                ? JsonNodeFactory.instance
+                        .objectNode()
+                        .set("type", choices.getFirst().get("type"))
+                : MissingNode.getInstance();
     }
 
     private static boolean hasOnlyLiterals(JsonNode choice) {
         JsonNode values = choice.path("enum");
         return (choice.path("const").isValueNode()
                         || (values.isArray() && values.valueStream().allMatch(JsonNode::isValueNode)))
-                && Stream.of("default", "nullable", "$ref").noneMatch(choice::has);
+                && Stream.of("nullable", "$ref").noneMatch(choice::has);
     }
 }

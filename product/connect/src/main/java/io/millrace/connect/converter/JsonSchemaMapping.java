@@ -1,7 +1,6 @@
 package io.millrace.connect.converter;
 
 import static io.millrace.connect.converter.JsonSchemaKeywords.addsNothing;
-import static io.millrace.connect.converter.JsonSchemaKeywords.areLiteralsOfOneType;
 import static io.millrace.connect.converter.JsonSchemaKeywords.choices;
 import static io.millrace.connect.converter.JsonSchemaKeywords.choicesBesideNull;
 import static io.millrace.connect.converter.JsonSchemaKeywords.describesMore;
@@ -9,18 +8,20 @@ import static io.millrace.connect.converter.JsonSchemaKeywords.hasVaryingValues;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isObject;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isPlain;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isStruct;
+import static io.millrace.connect.converter.JsonSchemaKeywords.typeOfLiterals;
 import static io.millrace.connect.converter.JsonSchemaKeywords.types;
+import static io.millrace.connect.converter.JsonSchemaKeywords.withoutRestrictions;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.connect.converter.JsonSchemaReferences.Target;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaText;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
@@ -29,8 +30,8 @@ import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -100,9 +101,8 @@ final class JsonSchemaMapping {
         } else if (!part.has("type") && (part.has("oneOf") || part.has("anyOf"))) {
             List<JsonNode> others = choicesBesideNull(part);
             boolean hasNull = others.size() < choices(part).size();
-            schema = others.size() == 1 || areLiteralsOfOneType(others)
-                    ? map(document, others.getFirst(), isOptional || hasNull)
-                    : JSON_TEXT;
+            schema = map(
+                    document, others.size() == 1 ? others.getFirst() : typeOfLiterals(others), isOptional || hasNull);
         } else {
             schema = typed(document, part, isOptional);
         }
@@ -135,13 +135,8 @@ final class JsonSchemaMapping {
 
     /** Joins the properties of all branches and of the part itself, which is how OpenAPI inherits. */
     private Schema allOf(JsonNode document, JsonNode part, boolean isOptional) {
-        ObjectNode own = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) part);
-        own.remove(List.of("allOf", "$id", "id"));
-        List<JsonNode> branches = Stream.concat(
-                        part.path("allOf").valueStream().filter(branch -> !isPlain(branch) || !addsNothing(branch)),
-                        Stream.of(own).filter(_ -> !addsNothing(own)))
-                .toList();
         List<Target> parentsFirst = references.parentsFirst(new Target(document, part));
+        List<JsonNode> branches = branches(part, parentsFirst);
         boolean hasNoProperties = parentsFirst.stream()
                 .map(Target::part)
                 .noneMatch(each -> each.has("properties") || each.has("required"));
@@ -149,7 +144,7 @@ final class JsonSchemaMapping {
             Schema common = branches.stream()
                     .map(branch -> map(document, branch, isOptional))
                     .reduce(JsonSchemaMapping::forBoth)
-                    .orElse(JSON_TEXT);
+                    .orElseThrow();
             return withDefault(common, InheritedDefaults.ofValue(parentsFirst));
         }
         Map<String, Schema> fields = new LinkedHashMap<>();
@@ -184,17 +179,48 @@ final class JsonSchemaMapping {
         return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
     }
 
+    /** Returns the branches of an allOf that can affect its schema. The part's other keywords are the last one. */
+    private static List<JsonNode> branches(JsonNode part, List<Target> parentsFirst) {
+        ObjectNode declared = JsonNodeFactory.instance.objectNode();
+        parentsFirst.forEach(each -> each.part().path("properties").forEachEntry(declared::set));
+        List<JsonNode> branches = new ArrayList<>();
+        part.path("allOf")
+                .valueStream()
+                .map(branch -> withoutRestrictions(branch, declared))
+                .filter(branch -> !isPlain(branch) || !addsNothing(branch))
+                .forEach(branches::add);
+        ObjectNode keywords = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) part);
+        JsonNode own = withoutRestrictions(keywords.remove(List.of("allOf", "$id", "id")), declared);
+        if (branches.isEmpty() || !addsNothing(own)) {
+            branches.add(own);
+        }
+        return branches;
+    }
+
     /** Returns a schema for the values that both allow. The caller decides the default. */
     private static Schema forBoth(Schema one, Schema other) {
         if (EnumSet.of(one.type(), other.type()).equals(EnumSet.of(Schema.Type.INT64, Schema.Type.FLOAT64))) {
             return one.type() == Schema.Type.INT64 ? one : other;
         }
-        boolean isSimple = one.type().isPrimitive() && one.type() != Schema.Type.BYTES;
-        if (!(isSimple && one.type() == other.type())
-                && !withDefault(one, NullNode.getInstance()).equals(withDefault(other, NullNode.getInstance()))) {
+        if (!hasSameContents(one, other)) {
             return JSON_TEXT;
         }
         return one.isOptional() && !other.isOptional() ? other : one;
+    }
+
+    private static boolean hasSameContents(Schema one, Schema other) {
+        return one.type() == other.type()
+                && switch (one.type()) {
+                    case STRUCT -> one.fields().equals(other.fields());
+                    case ARRAY -> one.valueSchema().equals(other.valueSchema());
+                    case MAP ->
+                        one.keySchema().equals(other.keySchema())
+                                && one.valueSchema().equals(other.valueSchema());
+                    case BYTES ->
+                        Objects.equals(one.name(), other.name())
+                                && Objects.equals(one.parameters(), other.parameters());
+                    default -> true;
+                };
     }
 
     private Schema typed(JsonNode document, JsonNode part, boolean isOptional) {

@@ -38,6 +38,11 @@ import org.jspecify.annotations.Nullable;
 public abstract class RegistryConverter implements Converter {
     private static final int CACHED_MAX = 1_000;
 
+    /** Kafka Connect does not tell a converter the partition and the offset. Its default for dead letters needs three brokers. */
+    private static final String UNREADABLE_ADVICE =
+            ". To skip such records and keep them in a topic, set errors.tolerance=all, errors.deadletterqueue.topic.name=TOPIC and errors.deadletterqueue.topic.replication.factor=-1."
+                    + " To have the worker log their partition and offset, set errors.log.enable=true and errors.log.include.messages=true";
+
     private record Writing(PayloadWriter writer, Optional<String> recordName) {}
 
     private record Reading(ParsedSchema schema, PayloadReader reader) {}
@@ -174,18 +179,12 @@ public abstract class RegistryConverter implements Converter {
         }
         try {
             FramedBytes framed = FramedBytes.of(ByteBuffer.wrap(bytes), headers == null ? null : part.idHeader(headers))
-                    .orElseThrow(
-                            () -> new DataException(
-                                    "it does not start with a schema id. Set " + part.label()
-                                            + ".converter to the converter for its format, such as JsonConverter or StringConverter. To skip single records of another format, set errors.tolerance=all and errors.deadletterqueue.topic.name, whose topic keeps them"));
+                    .orElseThrow(() -> new DataException("it does not start with a schema id. Set " + part.label()
+                            + ".converter to the converter for its format, such as JsonConverter or StringConverter"));
             Reading reading = reading(framed.id());
             return reading.reader().read(framed.payload(reading.schema()));
         } catch (IOException | InvalidSchemaException | SchemaMismatchException | DataException e) {
-            // Kafka Connect does not tell a converter the partition and the offset.
-            throw new DataException(
-                    failure("read", topic, e)
-                            + ". To have the worker log the record's partition and offset, set errors.log.enable=true and errors.log.include.messages=true",
-                    e);
+            throw new DataException(failure("read", topic, e) + UNREADABLE_ADVICE, e);
         }
     }
 

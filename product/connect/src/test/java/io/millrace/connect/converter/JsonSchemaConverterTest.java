@@ -87,6 +87,8 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'patternProperties': {'^y': {'type': 'integer'}}",
                 "'$schema': 'https://json-schema.org/draft/2020-12/schema', 'allOf': [{'$dynamicRef': '#b'}, {'type': 'object', 'properties': {'x': {}}}], '$defs': {'b': {'$dynamicAnchor': 'b', 'properties': {'y': {}}}}",
                 "'allOf': [{'type': 'object', 'properties': {'x': {}}}], 'properties': {'y': {}}",
+                "'allOf': [{'type': 'object', 'properties': {'x': {}}}, {'if': {}, 'then': {'properties': {'y': {}}}}]",
+                "'allOf': [{'type': 'object', 'properties': {'x': {}}}], 'anyOf': [{'required': ['x']}, {'required': ['y']}]",
                 "'allOf': [{'type': 'object', 'properties': {'x': {}}}, {'properties': {'y': {}}}]",
                 "'type': 'object', 'properties': {'x': {}}, 'discriminator': {'propertyName': 'x'}",
                 "'type': 'object', 'properties': {'x': {}}, 'anyOf': [{'additionalProperties': {'type': 'integer'}}]",
@@ -143,7 +145,12 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'type': 'object', 'allOf': [BASE], 'properties': {'x': {'type': 'string'}}",
                 "'type': 'object', 'allOf': [{'properties': {'id': {'type': 'integer'}}}, {'properties': {'n': {'type': 'string'}}}]",
                 "'allOf': [BASE, {'properties': {'id': {'type': 'integer', 'description': 'Again'}}}]",
-                "'allOf': [BASE, {'properties': {'id': {'minimum': 1}}}]"
+                "'allOf': [BASE, {'properties': {'id': {'minimum': 1}}}]",
+                "'allOf': [BASE, {'if': {'properties': {'id': {'const': 1}}}, 'then': {'required': ['n']}}]",
+                "'allOf': [BASE], 'if': {'properties': {'id': {'const': 1}}}, 'then': {'required': ['n']}",
+                "'allOf': [BASE, {'anyOf': [{'required': ['id']}, {'required': ['n']}]}]",
+                "'allOf': [{'anyOf': [BASE, {'type': 'null'}]}, {'properties': {'x': {}}}]",
+                "'type': 'object', 'properties': {'id': {'type': 'integer', 'allOf': [{'minimum': 1}]}, 'n': {}}, 'allOf': [{'dependencies': {'id': ['n']}}]"
             })
     void readsTheFormsOfInheritance(String keywords) throws IOException {
         String base =
@@ -218,8 +225,8 @@ class JsonSchemaConverterTest extends ConverterContract {
     void keepsTheTypeOfAPropertyThatTwoBranchesDeclare() throws IOException {
         String text = """
             {"allOf": [
-              {"type": "object", "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["a"]}}},
-              {"type": "object", "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["b"]},
+              {"type": "object", "required": ["list"], "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["a"]}}},
+              {"type": "object", "properties": {"list": {"type": "array", "items": {"type": "string"}, "default": ["b"], "description": "Again"},
                                                 "whole": {"allOf": [{"type": "number"}, {"type": "integer", "default": 3}]},
                                                 "literal": {"anyOf": [{"type": "number", "const": 1}, {"type": "number", "const": 2}], "default": 2},
                                                 "map": {"allOf": [{"type": "object", "additionalProperties": {"type": "integer"}},
@@ -242,6 +249,7 @@ class JsonSchemaConverterTest extends ConverterContract {
         {'type': 'integer', 'enum': [1]}, {'type': 'integer', 'enum': [2, 3]} | INT64 | false
         {'type': 'integer', 'const': 1}, {'oneOf': [{'type': 'integer', 'const': 2}, {'type': 'null'}], 'title': 'More'} | INT64 | true
         {'anyOf': [{'type': 'number', 'const': 1}, {'type': 'number', 'const': 2}]}, {'type': 'number', 'const': 0.5} | FLOAT64 | false
+        {'type': 'integer', 'const': 1, 'default': 1}, {'type': 'integer', 'const': 2} | INT64 | false
         {'type': 'integer', 'enum': [2]}, {'type': 'number', 'enum': [0.5]} | STRING | true
         {'type': 'integer', 'enum': [2]}, {'type': 'integer', 'enum': [1, null], 'nullable': true} | STRING | true
         """)

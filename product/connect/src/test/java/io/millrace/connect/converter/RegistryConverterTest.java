@@ -122,7 +122,10 @@ class RegistryConverterTest {
                 .hasMessageContainingAll("subject 't-value'", "millrace schema compatibility");
         assertThatThrownBy(() -> converter().toConnectData("t", Utils.utf8("{\"id\":1}")))
                 .hasMessageContainingAll(
-                        "does not start with a schema id", "value.converter", "errors.log.include.messages=true");
+                        "does not start with a schema id",
+                        "value.converter",
+                        "errors.tolerance=all",
+                        "errors.log.include.messages=true");
         assertThatThrownBy(() -> converter().toConnectData("t", FramedBytes.withPrefix(99, List.of(), new byte[1])))
                 .hasMessageContainingAll("no schema 99", "value.converter.schema.registry.url");
         assertThatThrownBy(() -> converter().toConnectData("t", FramedBytes.withPrefix(json, List.of(), new byte[1])))

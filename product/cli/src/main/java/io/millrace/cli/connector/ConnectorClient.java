@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -100,11 +101,16 @@ public final class ConnectorClient implements AutoCloseable {
         }
         String group = existing.map(Row::workers).orElseGet(this::onlyActiveGroup);
         change(new ConnectorChange(group, name, mayReplace ? ConnectorChange.REPLACE : ConnectorChange.CREATE, config));
-        Row started = await(name, state -> !state.equals(ConnectorVerdict.STARTING));
+        return awaitStart(name, Set.of(ConnectorVerdict.STARTING), NOT_WORKING);
+    }
+
+    /** Returns the connector when it has left these states. Fails with the outcome if it has a problem then. */
+    Row awaitStart(String name, Set<String> before, String outcome) {
+        Row started = await(name, state -> !before.contains(state));
         boolean isNew = started.connector().history().unchangedMs() < FIRST_RECORDS.toMillis();
         return requireNoProblem(
                 isNew ? await(name, state -> !state.equals(ConnectorVerdict.RUNNING), FIRST_RECORDS) : started,
-                NOT_WORKING);
+                outcome);
     }
 
     /** Returns a running connector when it has created a topic, so that the next command can read that. */
@@ -123,7 +129,7 @@ public final class ConnectorClient implements AutoCloseable {
         }
     }
 
-    static Row requireNoProblem(Row row, String outcome) {
+    private static Row requireNoProblem(Row row, String outcome) {
         if (row.verdict().hasProblem()) {
             throw CliException.failed("Connector '" + row.connector().name() + "' " + outcome + " ("
                     + row.verdict().state() + "): " + row.verdict().problem() + '\n'

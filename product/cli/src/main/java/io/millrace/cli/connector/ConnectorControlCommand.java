@@ -79,8 +79,7 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
         void run(ConnectorClient connectors) {
             send(connectors, ConnectorChange.RESUME);
             var waiting = Set.of(ConnectorVerdict.PAUSED, ConnectorVerdict.STOPPED, ConnectorVerdict.STARTING);
-            printState(ConnectorClient.requireNoProblem(
-                    connectors.await(name, state -> !waiting.contains(state)), "is resumed, but does not work"));
+            printState(connectors.awaitStart(name, waiting, "is resumed, but does not work"));
         }
     }
 

@@ -4,6 +4,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.SlowBrokers.Mark;
+import io.millrace.metadata.SlowBrokers.Symptom;
 import io.millrace.metadata.slow.WaitComparison.Limit;
 import io.millrace.metadata.slow.WaitComparison.Outlier;
 import java.time.Duration;
@@ -14,6 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which broker is demoted, and when it returns. Only one broker, or the brokers of one rack, are demoted at a time. A broker that is
@@ -100,37 +102,53 @@ public final class DemotionPolicy {
         reports.forEach((id, received) -> current.put(id, received.report));
         var comparison = new WaitComparison(current, lastFenced.keySet());
         Set<Integer> demoted = SlowBrokers.brokers(image);
-        Optional<Decision> demotion = demotion(image, demoted, comparison, minWaitMs, nowNanos);
-        return returning(image, marks, demoted, comparison, minWaitMs, nowNanos).or(() -> demotion);
+        Optional<Outlier> outlier = confirmedOutlier(image, demoted, comparison, minWaitMs, nowNanos);
+        watchDemoted(demoted, comparison, minWaitMs, nowNanos);
+        Optional<Outlier> blocked = outlier.filter(each -> !mayBeDemoted(each.brokerId(), image, demoted));
+        return marks.stream()
+                .filter(mark ->
+                        mayReturn(mark, blocked, nowNanos) || !image.brokers().containsKey(mark.brokerId()))
+                .findFirst()
+                .<Decision>map(mark -> new Decision.Return(mark.brokerId()))
+                .or(() -> outlier.filter(_ -> blocked.isEmpty())
+                        .map(each -> new Decision.Demote(
+                                new Mark(each.brokerId(), each.evidence(), returnAfterMs(each.brokerId())))));
     }
 
-    private Optional<Decision> demotion(
+    /** Prefers a broker that may be demoted beside those that are. */
+    private Optional<Outlier> confirmedOutlier(
             ClusterImage image, Set<Integer> demoted, WaitComparison comparison, long minWaitMs, long nowNanos) {
-        Optional<Outlier> worst = image.brokers().values().stream()
-                .filter(broker -> demoted.stream().allMatch(id -> isOtherBrokerOfRack(broker, image, id)))
-                .flatMap(broker ->
-                        comparison.judge(broker.id(), new Limit(minWaitMs, DEMOTION_FACTOR), demoted).stream())
-                .max(Comparator.comparingInt(Outlier::waits).thenComparingInt(Outlier::brokerId));
+        Optional<Outlier> worst = image.brokers().keySet().stream()
+                .filter(id -> !demoted.contains(id))
+                .flatMap(id -> comparison.judge(id, new Limit(minWaitMs, DEMOTION_FACTOR), demoted).stream())
+                .max(Comparator.comparing((Outlier each) -> mayBeDemoted(each.brokerId(), image, demoted))
+                        .thenComparingInt(Outlier::waits)
+                        .thenComparingInt(Outlier::brokerId));
         suspect = worst.map(outlier -> suspect.filter(earlier -> earlier.brokerId == outlier.brokerId())
                 .orElse(new Suspect(outlier.brokerId(), nowNanos)));
-        boolean isConfirmed = suspect.filter(present -> nowNanos - present.sinceNanos >= CONFIRMATION.toNanos())
-                .isPresent();
-        return worst.filter(_ -> isConfirmed)
-                .map(outlier -> new Decision.Demote(
-                        new Mark(outlier.brokerId(), outlier.evidence(), returnAfterMs(outlier.brokerId()))));
+        return suspect.filter(present -> nowNanos - present.sinceNanos >= CONFIRMATION.toNanos())
+                .flatMap(_ -> worst);
+    }
+
+    private static boolean mayBeDemoted(int brokerId, ClusterImage image, Set<Integer> demoted) {
+        return demoted.stream().allMatch(id -> isOtherBrokerOfRack(brokerId, image, id));
     }
 
     /** Where all brokers name the same rack, it says nothing about which of them fail together. */
-    private static boolean isOtherBrokerOfRack(BrokerRegistration broker, ClusterImage image, int demotedId) {
-        BrokerRegistration demoted = image.brokers().get(demotedId);
-        String rack = broker.rack();
-        if (demoted == null || demotedId == broker.id() || rack == null || !rack.equals(demoted.rack())) {
+    private static boolean isOtherBrokerOfRack(int brokerId, ClusterImage image, int demotedId) {
+        String rack = rack(image, brokerId);
+        if (rack == null || !rack.equals(rack(image, demotedId))) {
             return false;
         }
         long inRack = image.brokers().values().stream()
                 .filter(other -> rack.equals(other.rack()))
                 .count();
         return 2 * inRack <= image.brokers().size();
+    }
+
+    private static @Nullable String rack(ClusterImage image, int brokerId) {
+        BrokerRegistration broker = image.brokers().get(brokerId);
+        return broker == null ? null : broker.rack();
     }
 
     private long returnAfterMs(int brokerId) {
@@ -140,28 +158,31 @@ public final class DemotionPolicy {
                 : Math.min(RETURN_MAX.toMillis(), BACK_OFF * last.mark.returnAfterMs());
     }
 
-    private Optional<Decision> returning(
-            ClusterImage image,
-            List<Mark> marks,
-            Set<Integer> demoted,
-            WaitComparison comparison,
-            long minWaitMs,
-            long nowNanos) {
+    private void watchDemoted(Set<Integer> demoted, WaitComparison comparison, long minWaitMs, long nowNanos) {
         keepsUpSince.keySet().retainAll(demoted);
-        Optional<Decision> decision = Optional.empty();
-        for (Mark mark : marks) {
-            int id = mark.brokerId();
+        for (int id : demoted) {
             if (comparison
                     .judge(id, new Limit(minWaitMs - minWaitMs / 4, RETURN_FACTOR), demoted)
                     .isPresent()) {
                 keepsUpSince.remove(id);
-                continue;
-            }
-            long keptUpMs = TimeUnit.NANOSECONDS.toMillis(nowNanos - keepsUpSince.computeIfAbsent(id, _ -> nowNanos));
-            if (keptUpMs >= mark.returnAfterMs() || !image.brokers().containsKey(id)) {
-                decision = Optional.of(new Decision.Return(id));
+            } else {
+                keepsUpSince.putIfAbsent(id, nowNanos);
             }
         }
-        return decision;
+    }
+
+    /**
+     * The back-off ends early for a slow broker that the mark keeps from being demoted. But a broker without leaders cannot show that it is
+     * no longer slow as a leader, so then the other one must be much slower than it was.
+     */
+    private boolean mayReturn(Mark mark, Optional<Outlier> blocked, long nowNanos) {
+        boolean makesWay = blocked.filter(other -> mark.evidence().symptom() != Symptom.LEADER
+                        || other.evidence().waitMs()
+                                >= DEMOTION_FACTOR * mark.evidence().waitMs())
+                .isPresent();
+        Long sinceNanos = keepsUpSince.get(mark.brokerId());
+        return sinceNanos != null
+                && TimeUnit.NANOSECONDS.toMillis(nowNanos - sinceNanos)
+                        >= (makesWay ? FIRST_RETURN.toMillis() : mark.returnAfterMs());
     }
 }

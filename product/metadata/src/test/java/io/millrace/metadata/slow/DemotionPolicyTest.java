@@ -247,7 +247,7 @@ class DemotionPolicyTest {
         diskMs.put(0, 100L);
         assertThat(after(3)).containsExactly(0);
 
-        diskMs.putAll(Map.of(1, 100L, 3, 100L));
+        diskMs.putAll(Map.of(1, 100L, 3, 100L, 4, 100L));
         assertThat(after(60)).containsExactlyInAnyOrder(0, 3);
     }
 
@@ -263,6 +263,17 @@ class DemotionPolicyTest {
         for (int second = 0; second < 600; second++) {
             assertThat(after(1)).isEqualTo(settled);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DISK, 100, 1", "FOLLOWER, 100, 1", "LEADER, 2999, 0", "LEADER, 3000, 1"})
+    void endsALongBackOffForAnotherSlowBroker(Symptom symptom, long secondMs, int demoted) {
+        cluster.apply(SlowBrokers.mark(
+                new Mark(0, new Evidence(symptom, 1_000, FLUSH_MS), DemotionPolicy.RETURN_MAX.toMillis())));
+        diskMs.put(1, secondMs);
+
+        assertThat(after(10)).containsExactly(0);
+        assertThat(after(2)).containsExactly(demoted);
     }
 
     @Test
@@ -331,7 +342,8 @@ class DemotionPolicyTest {
         cluster.apply(new RegisterBroker(RandomCommands.broker(1, "a", false)));
         demoteBrokerZero();
         diskMs.clear();
-        assertThat(after(1)).containsExactly(0);
+        diskMs.put(1, 100L);
+        assertThat(after(3)).containsExactly(0);
 
         cluster.changeState(0, BrokerState.FENCED);
         cluster.apply(new UnregisterBroker(0));

@@ -53,6 +53,10 @@ final class BrokerHeartbeats {
     private volatile long lastHeartbeatNanos;
 
     private volatile long lastResponseNanos;
+
+    /** The time of the last response. After a silence of over a session, it moves only when this broker has the latest metadata. */
+    private volatile long inContactNanos;
+
     private long lastSentNanos;
     private long reportedVersion;
     private Optional<String> lastController = Optional.empty();
@@ -76,6 +80,7 @@ final class BrokerHeartbeats {
         this.sessionNanos = sessionNanos;
         lastHeartbeatNanos = System.nanoTime() - intervalNanos;
         lastResponseNanos = lastHeartbeatNanos;
+        inContactNanos = lastHeartbeatNanos;
     }
 
     /**
@@ -122,9 +127,9 @@ final class BrokerHeartbeats {
         return shutdownAllowed.copy();
     }
 
-    /** The time since the last successful response of the controller. Zero until this broker has been unfenced. */
+    /** The time for which this broker may have missed changes of leaders. Zero until this broker has been unfenced. */
     long silentNanos(long nowNanos) {
-        return unfenced.isDone() ? nowNanos - lastResponseNanos : 0;
+        return unfenced.isDone() ? nowNanos - inContactNanos : 0;
     }
 
     /** Time of the last successful response of the controller. */
@@ -198,6 +203,7 @@ final class BrokerHeartbeats {
         } else {
             lastHeartbeatNanos = sentNanos;
             lastResponseNanos = System.nanoTime();
+            endSilence();
             fenced = response.fenced();
             if (!response.fenced()) {
                 unfenced.complete(null);
@@ -207,5 +213,20 @@ final class BrokerHeartbeats {
             }
         }
         inFlight = false;
+    }
+
+    /** Clients that ignore leader epochs would return to this broker's former partitions, where an idempotent producer fails for good. */
+    private void endSilence() {
+        if (silentNanos(lastResponseNanos) <= sessionNanos) {
+            inContactNanos = lastResponseNanos;
+            return;
+        }
+        var _ = metadata.latest().whenComplete((_, failure) -> {
+            if (failure == null) {
+                inContactNanos = System.nanoTime();
+            } else {
+                LOG.debug("Cannot catch up with the metadata, and will try again after the next heartbeat", failure);
+            }
+        });
     }
 }

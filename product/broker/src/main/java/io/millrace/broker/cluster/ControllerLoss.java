@@ -39,7 +39,7 @@ final class ControllerLoss {
     /** A voter of the metadata quorum, which is this broker or may refuse connections. */
     record Voter(boolean isSelf, boolean refusesConnections) {}
 
-    /** @param silentNanos since the last response to a heartbeat */
+    /** @param silentNanos see {@link BrokerHeartbeats#silentNanos} */
     void tick(long silentNanos, Supplier<List<Voter>> quorum) {
         List<Voter> voters = silentNanos < firstDisconnectNanos ? List.of() : quorum.get();
         int majority = voters.size() / 2 + 1;

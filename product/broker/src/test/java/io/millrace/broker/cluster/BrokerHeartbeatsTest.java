@@ -3,14 +3,17 @@ package io.millrace.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.BrokerRegistration;
+import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
+import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MoveScheduler;
 import io.millrace.metadata.local.LocalMetadataLog;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -77,6 +80,27 @@ class BrokerHeartbeatsTest {
         assertThat(restAfterTick(INTERVAL - 5)).isEqualTo(5);
         assertThat(restAfterTick(INTERVAL)).isEqualTo(INTERVAL);
         assertThat(wakeUps).isZero();
+    }
+
+    @Test
+    void silenceOfOverASessionEndsOnlyWithTheLatestMetadata() {
+        var latest = new CompletableFuture<ClusterImage>();
+        var lagging = (MetadataLog) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {MetadataLog.class},
+                (_, method, arguments) ->
+                        method.getName().equals("latest") ? latest : method.invoke(metadata, arguments));
+        var paused = new BrokerHeartbeats(0, lagging, controller, () -> {}, INTERVAL, 0);
+        var _ = paused.serve(INCARNATION);
+        paused.tick(start, Optional.of("0.controller"), 0);
+        long resumed = System.nanoTime();
+
+        paused.tick(start + INTERVAL, Optional.of("0.controller"), 0);
+        assertThat(paused.lastResponseNanos() - resumed).isPositive();
+        assertThat(paused.silentNanos(resumed)).isPositive();
+
+        latest.complete(metadata.image());
+        assertThat(paused.silentNanos(resumed)).isNegative();
     }
 
     @Test

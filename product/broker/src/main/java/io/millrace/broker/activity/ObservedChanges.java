@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Records changes that need no administrative request: brokers that come, go or are demoted, new topics, and automatic moves. All brokers see them, so
- * only the active one with the lowest id records them. Runs on the metadata log's thread.
+ * only the active one with the lowest id records them. A change of that broker is recorded by the next one. Runs on the metadata log's thread.
  */
 record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) implements MetadataLog.ImageListener {
     private static final String TOPIC = "topic";
@@ -25,24 +25,26 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
 
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
-        if (before.version() == 0 || !after.isLowestActiveBroker(brokerId)) {
+        if (before.version() == 0) {
+            return;
+        }
+        for (int broker : delta.brokers()) {
+            String state = state(after.brokers().get(broker));
+            if (before.brokers().containsKey(broker)
+                    && !state.equals(state(before.brokers().get(broker)))) {
+                addForBroker(after, broker, state);
+            }
+        }
+        if (delta.configs().contains(ElectionSettings.ALL_BROKERS)) {
+            addDemotions(before, after);
+        }
+        if (!after.isLowestActiveBroker(brokerId)) {
             return;
         }
         for (String topic : delta.topics()) {
             if (!before.topics().containsKey(topic) && isNew(after, topic) && !InternalTopics.contains(after, topic)) {
                 history.addUncounted(row(TOPIC, topic, CREATED));
             }
-        }
-        for (int broker : delta.brokers()) {
-            String state = state(after.brokers().get(broker));
-            if (broker != brokerId
-                    && before.brokers().containsKey(broker)
-                    && !state.equals(state(before.brokers().get(broker)))) {
-                history.add(row("broker", Integer.toString(broker), state));
-            }
-        }
-        if (delta.configs().contains(ElectionSettings.ALL_BROKERS)) {
-            addDemotions(before, after);
         }
         after.moves()
                 .latestBatch()
@@ -53,16 +55,27 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
     private void addDemotions(ClusterImage before, ClusterImage after) {
         for (SlowBrokers.Mark mark : SlowBrokers.marks(after)) {
             if (!SlowBrokers.isMarked(before, mark.brokerId())) {
-                history.add(row(
-                        "broker",
-                        Integer.toString(mark.brokerId()),
-                        "was demoted, because " + mark.evidence().describe()));
+                addForBroker(
+                        after,
+                        mark.brokerId(),
+                        "was demoted, because " + mark.evidence().describe());
             }
         }
         for (int broker : SlowBrokers.brokers(before)) {
             if (!SlowBrokers.isMarked(after, broker)) {
-                history.add(row("broker", Integer.toString(broker), "is no longer demoted"));
+                addForBroker(after, broker, "is no longer demoted");
             }
+        }
+    }
+
+    /** A broker that is paused or slow would see its own change late. */
+    private void addForBroker(ClusterImage image, int subject, String change) {
+        int recorder = image.brokers().keySet().stream()
+                .filter(id -> id != subject && image.isActiveBroker(id))
+                .min(Integer::compare)
+                .orElse(-1);
+        if (recorder == brokerId) {
+            history.add(row("broker", Integer.toString(subject), change));
         }
     }
 

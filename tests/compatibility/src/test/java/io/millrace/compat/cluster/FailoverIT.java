@@ -57,6 +57,10 @@ class FailoverIT {
             done.set(true);
             producer.join();
 
+            assertThat(cluster.broker(1).millrace("cluster", "changes").out())
+                    .as("changes of the broker with the lowest id")
+                    .containsPattern("broker +0 +went down")
+                    .containsPattern("broker +0 +became available");
             assertThat(failures).isEmpty();
             List<StoredRecord> stored = cluster.clients().readAll(topic, PARTITIONS).stream()
                     .map(each -> new StoredRecord(each.partition(), each.offset(), each.value()))

@@ -58,6 +58,10 @@ public record DamageRow(
                         + " --partition " + log.partition() + " --execute --force'.");
     }
 
+    public boolean awaitsReplica() {
+        return state.equals(label(RepairState.WAITING_FOR_REPLICA));
+    }
+
     private static String label(Enum<?> value) {
         return value.name().toLowerCase(Locale.ROOT);
     }

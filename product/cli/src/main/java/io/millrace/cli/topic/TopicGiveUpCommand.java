@@ -96,7 +96,8 @@ final class TopicGiveUpCommand extends AdminCommand {
             }
         }
         printResult(
-                summary(rows.isEmpty(), report.missingBrokers()),
+                summary(rows, lostByPartition.values().stream().anyMatch(lost -> !lost.isEmpty()))
+                        + missing(report.missingBrokers()),
                 "topic",
                 topic,
                 "executed",
@@ -167,19 +168,30 @@ final class TopicGiveUpCommand extends AdminCommand {
                 && other.firstOffset() <= one.lastOffset();
     }
 
-    private String summary(boolean isUndamaged, List<Integer> missingBrokers) {
-        String missing = missingBrokers.isEmpty() ? "" : " The brokers " + missingBrokers + " did not answer.";
-        if (isUndamaged) {
-            return "No damaged records are known. 'millrace cluster verify --topic " + topic + "' looks for some."
-                    + missing;
+    private String summary(List<DamageRow> rows, boolean hasGivenUp) {
+        if (rows.isEmpty()) {
+            return "No damaged records are known. 'millrace cluster verify --topic " + topic + "' looks for some.";
         }
-        return (!confirmation.isDryRun()
-                        ? "Consumers continue behind the offsets that were given up."
-                                + (force
-                                        ? " A replica that returns with the others keeps them, and shows them when it leads."
-                                        : "")
-                        : "Nothing was changed. To lose the records at these offsets for good, add "
-                                + confirmation.executeOption() + ".")
-                + missing;
+        if (confirmation.isDryRun()) {
+            boolean isAwaited = !force && rows.stream().anyMatch(DamageRow::awaitsReplica);
+            return "Nothing was changed. To lose the records at these offsets for good, add "
+                    + confirmation.executeOption() + '.'
+                    + (isAwaited
+                            ? " While a replica is awaited, that also needs --force. Better start its broker."
+                            : "");
+        }
+        if (!hasGivenUp) {
+            return "Nothing was given up, because other replicas had the records.";
+        }
+        return "Consumers continue behind the offsets that were given up."
+                + (force
+                        ? " If a stopped replica has records at these offsets, it keeps them, and consumers get them while it leads."
+                        : "");
+    }
+
+    private static String missing(List<Integer> brokers) {
+        return brokers.isEmpty()
+                ? ""
+                : " The list lacks the brokers " + brokers + ", which did not answer when it was made.";
     }
 }

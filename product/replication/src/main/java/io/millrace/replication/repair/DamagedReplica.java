@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.errors.PolicyViolationException;
 import org.slf4j.Logger;
@@ -26,6 +27,7 @@ import org.slf4j.event.Level;
 /** The repair of one replica on this broker, until it has no damage and the controller knows that. Runs one round at a time. */
 final class DamagedReplica {
     private static final Logger LOG = LoggerFactory.getLogger(DamagedReplica.class);
+    private static final int LAST_ROUNDS_MAX = 5;
 
     private final Partition partition;
     private final TopicIdPartition id;
@@ -104,7 +106,7 @@ final class DamagedReplica {
                 .handle((outcome, failure) -> {
                     if (outcome != null) {
                         services.events().repaired(id, outcome.replaced(), attempt.source());
-                        round.answered(attempt, outcome.needsMerge());
+                        round.answered(attempt, outcome);
                     } else {
                         LOG.atLevel(state == RepairState.REPAIRING ? Level.INFO : Level.DEBUG)
                                 .log(
@@ -170,22 +172,55 @@ final class DamagedReplica {
 
     /** Runs a last round, and gives up the damage within these offsets that remains. */
     CompletableFuture<List<LogRepairs.Offsets>> giveUp(LogRepairs.Offsets offsets, boolean force) {
+        return giveUp(offsets, force, LAST_ROUNDS_MAX);
+    }
+
+    /** A check during a round can find more damage, for which the earlier sources were not asked. So the round must have changed nothing. */
+    private CompletableFuture<List<LogRepairs.Offsets>> giveUp(LogRepairs.Offsets offsets, boolean force, int rounds) {
+        List<LogRepairs.Offsets> asked = damageWithin(offsets);
         return runRound().thenCompose(round -> {
             if (!isDamaged()) {
                 return CompletableFuture.completedFuture(List.of());
             }
-            if (!force && round.state() != RepairState.NO_INTACT_COPY) {
-                throw new PolicyViolationException("Nothing of " + id.topicPartition() + " was given up: "
-                        + obstacle(round) + ". --force gives up the offsets nevertheless.");
+            if (round.hasRepaired() || !asked.equals(damageWithin(offsets))) {
+                if (rounds == 1) {
+                    throw refusal("its damage is still changing. Try again later");
+                }
+                return giveUp(offsets, force, rounds - 1);
             }
-            return services.logs()
-                    .repairs()
-                    .giveUp(id, offsets.first(), offsets.last())
-                    .thenCompose(outcome -> {
-                        services.events().gaveUp(id, outcome.replaced());
-                        return end(round).thenApply(_ -> outcome.replaced());
-                    });
+            if (!force && round.state() != RepairState.NO_INTACT_COPY) {
+                throw refusal(obstacle(round) + ". --force gives up the offsets nevertheless");
+            }
+            return giveUpEach(asked).thenCompose(givenUp -> end(round).thenApply(_ -> givenUp));
         });
+    }
+
+    private PolicyViolationException refusal(String reason) {
+        return new PolicyViolationException("Nothing of " + id.topicPartition() + " was given up: " + reason + '.');
+    }
+
+    private List<LogRepairs.Offsets> damageWithin(LogRepairs.Offsets offsets) {
+        return Stream.ofNullable(partition.logIfOpen())
+                .flatMap(log -> log.damage().stream())
+                .filter(range -> range.firstOffset() >= offsets.first() && range.lastOffset() <= offsets.last())
+                .map(range -> new LogRepairs.Offsets(range.firstOffset(), range.lastOffset()))
+                .toList();
+    }
+
+    /** The log skips a range that its own last check finds to be larger. */
+    private CompletableFuture<List<LogRepairs.Offsets>> giveUpEach(List<LogRepairs.Offsets> ranges) {
+        CompletableFuture<List<LogRepairs.Offsets>> done = CompletableFuture.completedFuture(List.of());
+        for (LogRepairs.Offsets range : ranges) {
+            done = done.thenCompose(earlier -> services.logs()
+                    .repairs()
+                    .giveUp(id, range.first(), range.last())
+                    .thenApply(outcome -> {
+                        services.events().gaveUp(id, outcome.replaced());
+                        return Stream.concat(earlier.stream(), outcome.replaced().stream())
+                                .toList();
+                    }));
+        }
+        return done;
     }
 
     /** Tells the controller, without waiting for it. The next round repeats a report that has failed. */

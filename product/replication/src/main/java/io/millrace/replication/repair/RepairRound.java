@@ -4,6 +4,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.replication.partition.RepairState;
+import io.millrace.storage.LogRepairs;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.Deque;
@@ -24,6 +25,7 @@ final class RepairRound {
     private final Deque<Attempt> attempts = new ArrayDeque<>();
     private final NavigableSet<Integer> undecided = new TreeSet<>();
     private final boolean mayAsk;
+    private boolean hasRepaired;
 
     record Attempt(int brokerId, boolean mayMerge) {
         String source() {
@@ -63,17 +65,21 @@ final class RepairRound {
         return attempts.poll();
     }
 
-    /** @param needsMerge whether the replica has damaged offsets that this attempt could not use */
-    void answered(Attempt attempt, boolean needsMerge) {
-        if (needsMerge && attempt.mayMerge()) {
+    void answered(Attempt attempt, LogRepairs.Outcome outcome) {
+        hasRepaired |= !outcome.replaced().isEmpty();
+        if (outcome.needsMerge() && attempt.mayMerge()) {
             undecided.add(attempt.brokerId());
-        } else if (needsMerge) {
+        } else if (outcome.needsMerge()) {
             attempts.add(new Attempt(attempt.brokerId(), true));
         }
     }
 
     void failed(Attempt attempt) {
         undecided.add(attempt.brokerId());
+    }
+
+    boolean hasRepaired() {
+        return hasRepaired;
     }
 
     /** The replicas that may have offsets which are still damaged. */

@@ -4,13 +4,14 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.disk.BlockReader;
 import io.millrace.storage.disk.Reads;
 import io.millrace.storage.segment.BatchCursor;
+import io.millrace.storage.segment.DamageFiller;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the next batch behind a damaged one. The value of a record can contain a complete batch. So a batch with a valid checksum counts only
- * if the damaged header points to it, or another header follows it.
+ * if the damaged header points to it, or another header or a {@link DamageFiller} follows it.
  */
 record BatchSearch(BlockReader file, int limit, long endOffset) {
     private static final int CHUNK_BYTES = 64 << 10;
@@ -74,6 +75,7 @@ record BatchSearch(BlockReader file, int limit, long endOffset) {
         return header == null
                 ? position == limit
                 : isHeader(header, 0, position)
+                        || DamageFiller.fills(header)
                         || file.isUnreadable(position, (long) position + RecordBatchFormat.HEADER_SIZE);
     }
 

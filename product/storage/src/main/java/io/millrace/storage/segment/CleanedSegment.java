@@ -98,7 +98,7 @@ public final class CleanedSegment {
     /** Appends bytes that no check takes for a batch or for preallocated space. They stand for damage that a repair has left. */
     public void appendInvalid(int bytes) throws IOException {
         byte[] invalid = new byte[Math.min(bytes, BUFFER_BYTES)];
-        Arrays.fill(invalid, (byte) -1);
+        Arrays.fill(invalid, DamageFiller.UNREPAIRED);
         for (int left = bytes; left > 0; left -= invalid.length) {
             output.write(invalid, 0, Math.min(left, invalid.length));
         }

@@ -20,8 +20,6 @@ public final class MissingRecords {
     /** No sequence of batches has this size, so a repair never takes a copy for the same bytes. */
     private static final int SIZE = RecordBatchFormat.HEADER_SIZE + 1;
 
-    private static final byte FILLER = (byte) 0xfe;
-
     private MissingRecords() {}
 
     /** Appends the bytes to a segment file, which need not exist. The caller makes its name durable. */
@@ -56,7 +54,7 @@ public final class MissingRecords {
 
     private static ByteBuffer bytes() {
         byte[] bytes = new byte[SIZE];
-        Arrays.fill(bytes, FILLER);
+        Arrays.fill(bytes, DamageFiller.MISSING);
         return ByteBuffer.wrap(bytes);
     }
 }

@@ -17,7 +17,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +100,36 @@ class LogRepairTest {
         third.repairFrom(replica);
         for (Replica each : List.of(replica, second, third)) {
             assertThat(each.bytes()).isEqualTo(intact.bytes());
+        }
+    }
+
+    /** Runs of damaged batches that differ between the replicas leave single copied batches between the remains of their damage. */
+    @Test
+    void givingUpLosesOnlyTheBatchesThatAreDamagedInAllReplicas() throws IOException {
+        Random random = new Random(81);
+        for (int round = 0; round < 30; round++) {
+            List<Replica> replicas = List.of(filled(1, 35), filled(2, 35), filled(3, 35));
+            Set<Long> lost = new TreeSet<>(LongStream.range(0, 35).boxed().toList());
+            for (Replica each : replicas) {
+                long[] offsets = LongStream.range(0, 35)
+                        .filter(_ -> random.nextInt(4) > 0)
+                        .toArray();
+                each.flip(offsets);
+                lost.retainAll(LongStream.of(offsets).boxed().toList());
+            }
+
+            for (Replica each : replicas) {
+                replicas.stream().filter(source -> !source.equals(each)).forEach(each::repairFrom);
+                each.sim().losePower();
+                each.giveUp(0, 34);
+
+                assertThat(each.committed())
+                        .as("round %d", round)
+                        .isEqualTo(LongStream.range(0, 35)
+                                .filter(offset -> !lost.contains(offset))
+                                .mapToObj(i -> "k" + i + "=value" + i)
+                                .toList());
+            }
         }
     }
 

@@ -99,6 +99,10 @@ class DamagedRecordsIT {
         millrace("cluster", "verify", "--topic", topic).assertFailed();
 
         cluster.broker(2).stop();
+        await().atMost(JavaClients.LIMIT)
+                .untilAsserted(() -> assertThat(
+                                millrace("topic", "give-up", topic, "--dry-run").out())
+                        .contains("also needs --force"));
         assertThat(millrace("topic", "give-up", topic, "--execute")
                         .assertFailed()
                         .err())
@@ -115,6 +119,33 @@ class DamagedRecordsIT {
                 .extracting(ConsumerRecord::offset)
                 .containsExactly(0L, 1L, 2L, 3L, 5L, 6L, 7L, 8L, 9L);
         assertThat(segment(2, topic)).hasSameBinaryContentAs(segment(0, topic));
+    }
+
+    @Test
+    void keepsASingleBatchBetweenTwoThatNoReplicaHas() throws Exception {
+        String topic = filledTopic();
+        damage(0, topic, 4);
+        for (int broker = 0; broker < 3; broker++) {
+            damage(broker, topic, 3);
+            damage(broker, topic, 5);
+        }
+        await().atMost(JavaClients.LIMIT).until(() -> {
+            millrace("cluster", "verify", "--topic", topic).assertFailed();
+            return !millrace("topic", "give-up", topic, "--dry-run").out().matches("(?s).* 3 +5 +0 .*");
+        });
+
+        assertThat(millrace("topic", "give-up", topic, "--yes")
+                        .assertSucceeded()
+                        .out())
+                .containsPattern("3 +3 +0 +given up")
+                .containsPattern("5 +5 +0 +given up")
+                .doesNotContain("copied");
+
+        millrace("cluster", "verify", "--topic", topic).assertSucceeded();
+        assertThat(cluster.clients().readAll(topic, 1))
+                .extracting(ConsumerRecord::offset)
+                .containsExactly(0L, 1L, 2L, 4L, 6L, 7L, 8L, 9L);
+        assertThat(segment(1, topic)).hasSameBinaryContentAs(segment(0, topic));
     }
 
     @Test

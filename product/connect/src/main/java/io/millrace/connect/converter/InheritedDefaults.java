@@ -13,14 +13,12 @@ import java.util.function.Predicate;
  * Finds the defaults that apply where parts of a JSON Schema inherit from others. A child often overrides a default without repeating the
  * type, or allows only other values. A result is missing if no part has a default, and JSON's null if a child has removed it.
  */
-final class InheritedDefaults {
-    private InheritedDefaults() {}
-
-    static JsonNode ofValue(List<Target> parentsFirst) {
+record InheritedDefaults(JsonSchemaReferences references) {
+    JsonNode ofValue(List<Target> parentsFirst) {
         return last(MissingNode.getInstance(), parentsFirst);
     }
 
-    static Map<String, JsonNode> ofProperties(List<Target> parentsFirst, JsonSchemaReferences references) {
+    Map<String, JsonNode> ofProperties(List<Target> parentsFirst) {
         Map<String, JsonNode> defaults = new HashMap<>();
         for (Target owner : parentsFirst) {
             owner.part()
@@ -34,25 +32,33 @@ final class InheritedDefaults {
         return defaults;
     }
 
-    private static JsonNode last(JsonNode inherited, List<Target> parentsFirst) {
+    private JsonNode last(JsonNode inherited, List<Target> parentsFirst) {
         JsonNode last = inherited;
         for (Target each : parentsFirst) {
             if (each.part().has("default")) {
                 last = each.part().path("default");
-            } else if (!last.isMissingNode() && forbids(each.part(), last)) {
+            } else if (!last.isMissingNode() && forbids(each, last)) {
                 last = NullNode.getInstance();
             }
         }
         return last;
     }
 
-    private static boolean forbids(JsonNode part, JsonNode value) {
+    private boolean forbids(Target target, JsonNode value) {
+        List<JsonNode> choices = JsonSchemaKeywords.choicesBesideNull(target.part());
+        return hasOtherLiterals(target.part(), value)
+                || (!choices.isEmpty()
+                        && choices.stream()
+                                .allMatch(choice ->
+                                        references.parentsFirst(new Target(target.document(), choice)).stream()
+                                                .anyMatch(each -> hasOtherLiterals(each.part(), value))));
+    }
+
+    private static boolean hasOtherLiterals(JsonNode part, JsonNode value) {
         Predicate<JsonNode> isSame = other -> (other.isNumber() && value.isNumber())
                 ? other.decimalValue().compareTo(value.decimalValue()) == 0
                 : other.equals(value);
-        List<JsonNode> choices = JsonSchemaKeywords.choicesBesideNull(part);
         return (part.has("const") && !isSame.test(part.path("const")))
-                || (part.has("enum") && part.path("enum").valueStream().noneMatch(isSame))
-                || (!choices.isEmpty() && choices.stream().allMatch(choice -> forbids(choice, value)));
+                || (part.has("enum") && part.path("enum").valueStream().noneMatch(isSame));
     }
 }

@@ -34,7 +34,7 @@ final class JsonSchemaKeywords {
             return true;
         }
         JsonNode declared = part.path("properties");
-        if (!part.has("type") && !ownKeywordsAddNothing(part, MissingNode.getInstance())) {
+        if (!part.has("type") && !addsNothing(without(part, List.of(choiceKeyword(part))))) {
             return true; // beside oneOf or anyOf
         }
         return (part.has("items") || !declared.isEmpty())
@@ -61,14 +61,20 @@ final class JsonSchemaKeywords {
 
     /** Returns a branch of an object without its conditions, if those only restrict the declared properties. A single choice is a parent. */
     static JsonNode withoutRestrictions(JsonNode branch, JsonNode declared) {
-        if (!(branch instanceof ObjectNode keywords)
+        if (!branch.isObject()
                 || declared.isEmpty()
                 || choicesBesideNull(branch).size() == 1
                 || !conditions(branch).allMatch(each -> addsNothing(each, declared))) {
             return branch;
         }
-        ObjectNode copy = JsonNodeFactory.instance.objectNode().setAll(keywords);
-        return copy.remove(SINGLE_CONDITIONS).remove(GROUPS_OF_CONDITIONS);
+        return without(branch, SINGLE_CONDITIONS).remove(GROUPS_OF_CONDITIONS);
+    }
+
+    /** Returns a shallow copy. */
+    static ObjectNode without(JsonNode part, List<String> keywords) {
+        ObjectNode copy = JsonNodeFactory.instance.objectNode();
+        part.forEachEntry(copy::set);
+        return copy.remove(keywords);
     }
 
     /** Whether a schema declares neither properties nor items. */
@@ -123,6 +129,11 @@ final class JsonSchemaKeywords {
                 && !hasDynamicReference(branch)
                 && !describesOthers(branch)
                 && conditions(branch).findAny().isEmpty();
+    }
+
+    /** That is a keyword of OpenAPI. */
+    static boolean isNullable(JsonNode part) {
+        return part.path("nullable").asBoolean();
     }
 
     static List<String> types(JsonNode part) {

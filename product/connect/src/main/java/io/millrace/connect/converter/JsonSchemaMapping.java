@@ -5,11 +5,12 @@ import static io.millrace.connect.converter.JsonSchemaKeywords.choices;
 import static io.millrace.connect.converter.JsonSchemaKeywords.choicesBesideNull;
 import static io.millrace.connect.converter.JsonSchemaKeywords.describesMore;
 import static io.millrace.connect.converter.JsonSchemaKeywords.hasVaryingValues;
-import static io.millrace.connect.converter.JsonSchemaKeywords.isObject;
+import static io.millrace.connect.converter.JsonSchemaKeywords.isNullable;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isPlain;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isStruct;
 import static io.millrace.connect.converter.JsonSchemaKeywords.typeOfLiterals;
 import static io.millrace.connect.converter.JsonSchemaKeywords.types;
+import static io.millrace.connect.converter.JsonSchemaKeywords.without;
 import static io.millrace.connect.converter.JsonSchemaKeywords.withoutRestrictions;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -32,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -50,6 +52,7 @@ final class JsonSchemaMapping {
     private static final int SHORTENED_DEPTH = 8;
 
     private final JsonSchemaReferences references;
+    private final InheritedDefaults defaults;
     private final Map<String, Set<String>> replacedByImport = new HashMap<>();
 
     /** The references of the present file for which the imports have another version. That one may lack properties. */
@@ -67,6 +70,7 @@ final class JsonSchemaMapping {
             replacedByImport.put(each.name(), each.replaced());
         }
         this.references = new JsonSchemaReferences(root.path("$schema").asText(), files, this::countPart);
+        this.defaults = new InheritedDefaults(references);
         this.isOfConverter = root.findValue(JsonPayloadWriter.INDEX) != null;
     }
 
@@ -92,7 +96,7 @@ final class JsonSchemaMapping {
         if (!countPart() || open.size() > depthMax || !part.isObject() || describesMore(part) || !open.add(part)) {
             return JSON_TEXT;
         }
-        boolean isOptional = mayBeAbsent || part.path("nullable").asBoolean(); // a keyword of OpenAPI
+        boolean isOptional = mayBeAbsent || isNullable(part);
         Schema schema;
         if (part.has("$ref")) {
             schema = referenced(document, part.path("$ref").asText(), isOptional);
@@ -145,11 +149,15 @@ final class JsonSchemaMapping {
                     .map(branch -> map(document, branch, isOptional))
                     .reduce(JsonSchemaMapping::forBoth)
                     .orElseThrow();
-            return withDefault(common, InheritedDefaults.ofValue(parentsFirst));
+            return withDefault(common, defaults.ofValue(parentsFirst));
         }
         Map<String, Schema> fields = new LinkedHashMap<>();
         Map<String, Schema> onlyRestricted = new LinkedHashMap<>();
-        boolean isObject = isObject(part) || part.path("allOf").valueStream().anyMatch(JsonSchemaKeywords::isObject);
+        List<JsonNode> objects = Stream.concat(
+                        Stream.of(part), part.path("allOf").valueStream())
+                .filter(JsonSchemaKeywords::isObject)
+                .toList();
+        boolean allowsNull = objects.stream().allMatch(JsonSchemaKeywords::isNullable);
         for (JsonNode branch : branches) {
             Schema schema = isPlain(branch)
                     ? struct(references.documentOf(branch, document), branch)
@@ -157,10 +165,11 @@ final class JsonSchemaMapping {
             if (schema.type() != Schema.Type.STRUCT) {
                 return JSON_TEXT;
             }
-            isObject |= !isPlain(branch) && !schema.isOptional();
+            allowsNull &= isPlain(branch) || schema.isOptional();
             for (Field field : schema.fields()) {
                 JsonNode property = branch.path("properties").path(field.name());
-                if (isPlain(branch) && !property.has("type") && addsNothing(property)) {
+                boolean isInteger = field.schema().type() == Schema.Type.INT64; // narrows a number, also as a choice
+                if (isPlain(branch) && !property.has("type") && !isInteger && addsNothing(property)) {
                     onlyRestricted.putIfAbsent(field.name(), field.schema());
                 } else {
                     fields.merge(field.name(), field.schema(), JsonSchemaMapping::forBoth);
@@ -168,15 +177,15 @@ final class JsonSchemaMapping {
             }
         }
         onlyRestricted.forEach(fields::putIfAbsent);
-        Map<String, JsonNode> defaults = InheritedDefaults.ofProperties(parentsFirst, references);
+        Map<String, JsonNode> inherited = defaults.ofProperties(parentsFirst);
         fields.replaceAll(
-                (name, schema) -> withDefault(schema, defaults.getOrDefault(name, MissingNode.getInstance())));
-        if (fields.isEmpty() || !(isObject || branches.stream().anyMatch(branch -> !isPlain(branch)))) {
+                (name, schema) -> withDefault(schema, inherited.getOrDefault(name, MissingNode.getInstance())));
+        if (fields.isEmpty() || (objects.isEmpty() && branches.stream().allMatch(JsonSchemaKeywords::isPlain))) {
             return JSON_TEXT;
         }
         SchemaBuilder struct = SchemaBuilder.struct();
         fields.forEach(struct::field);
-        return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
+        return SchemaAttributes.build(struct, attributes(part), isOptional || allowsNull);
     }
 
     /** Returns the branches of an allOf that can affect its schema. The part's other keywords are the last one. */
@@ -189,8 +198,7 @@ final class JsonSchemaMapping {
                 .map(branch -> withoutRestrictions(branch, declared))
                 .filter(branch -> !isPlain(branch) || !addsNothing(branch))
                 .forEach(branches::add);
-        ObjectNode keywords = JsonNodeFactory.instance.objectNode().setAll((ObjectNode) part);
-        JsonNode own = withoutRestrictions(keywords.remove(List.of("allOf", "$id", "id")), declared);
+        JsonNode own = withoutRestrictions(without(part, List.of("allOf", "$id", "id")), declared);
         if (branches.isEmpty() || !addsNothing(own)) {
             branches.add(own);
         }

@@ -64,10 +64,6 @@ final class ConnectorHistory {
                         !Objects.equals(due.get(each.getKey()), each.getValue().offset()));
         due.forEach((partition, offset) -> waiting.putIfAbsent(partition, new Waiting(offset, nowMs)));
 
-        if (now.stream().allMatch(Part::rests)) {
-            failedMs = OptionalLong.empty(); // a resumed connector is not judged by its earlier run
-            backoffMs = BACKOFF_MS_MIN;
-        }
         Optional<Part> failed = now.stream().filter(Part::hasFailed).findFirst();
         if (failed.isEmpty()
                 || (configuredMs.isPresent() && age(configuredMs, nowMs) < ConnectorVerdict.RECONFIGURATION_MS)) {

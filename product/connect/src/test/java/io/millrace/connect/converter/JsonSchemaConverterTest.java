@@ -82,6 +82,8 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'type': 'object', 'properties': {'x': {}}, 'additionalProperties': {'type': 'integer'}",
                 "'type': 'object', 'properties': {'x': {}}, 'required': ['y']",
                 "'type': 'object', 'properties': {}",
+                "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'if': {}, 'then': {'properties': {'y': {}}}",
+                "'oneOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'anyOf': [{'properties': {'y': {}}}]",
                 "'type': 'object', 'properties': {'x': {}}, 'discriminator': 'x'",
                 "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'required': ['y']",
                 "'anyOf': [{'type': 'object', 'properties': {'x': {}}}, {'type': 'null'}], 'patternProperties': {'^y': {'type': 'integer'}}",
@@ -200,6 +202,7 @@ class JsonSchemaConverterTest extends ConverterContract {
         {'properties': {'k': {'default': null}}} |
         {'properties': {'k': {'const': 'other'}}} |
         {'properties': {'k': {'anyOf': [{'const': 'one'}, {'const': 'other'}]}}} |
+        {'properties': {'k': {'anyOf': [{'$ref': '#/$defs/one'}, {'const': 'other'}]}}} |
         {'properties': {'k': {'enum': ['base', 'other']}}} | base
         {'$ref': '#/$defs/child'} | child
         {'$ref': '#/$defs/child'}, {'allOf': [{'$ref': '#/$defs/base'}], 'properties': {'m': {}}} | child
@@ -212,6 +215,7 @@ class JsonSchemaConverterTest extends ConverterContract {
             {'allOf': [{'$ref': '#/$defs/base'}, %s], '$defs': {
              'base': {'type': 'object', 'properties': {'k': {'type': ['string', 'null'], 'default': 'base'}}},
              'child': {'type': 'object', 'properties': {'k': {'default': 'child'}}},
+             'one': {'const': 'one'},
              'k': {'type': 'string', 'default': 'child'}}}
             """.formatted(children);
 
@@ -267,6 +271,19 @@ class JsonSchemaConverterTest extends ConverterContract {
         byte[] record = framed(new SchemaSource(SchemaType.JSON, "{\"type\": \"integer\"}"), json);
 
         assertThatThrownBy(() -> read(record)).hasMessageContaining("is not an integer of at most 64 bits");
+    }
+
+    @Test
+    void keepsANullAndAnIntegerThatAllBranchesAllow() throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, """
+            {"type": "array", "items": {"allOf": [
+              {"type": "object", "nullable": true, "properties": {"a": {"type": "number"}}},
+              {"type": "object", "nullable": true, "properties": {"a": {"oneOf": [{"type": "integer", "const": 9007199254740993}, {"type": "integer", "const": 1}]}}}]}}
+            """);
+
+        assertThat(String.valueOf(plain(read(framed(schema, "[null, {\"a\": 9007199254740993}]"))
+                        .value())))
+                .isEqualTo("[null, {a=9007199254740993}]");
     }
 
     @Test

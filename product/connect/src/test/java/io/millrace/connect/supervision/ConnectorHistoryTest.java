@@ -65,13 +65,6 @@ class ConnectorHistoryTest {
         assertThat(restartSeconds(600, 604)).containsExactly(602L);
     }
 
-    @Test
-    void forgetsAFailureWhenTheConnectorIsStopped() {
-        assertThat(state(0, RUNNING, FAILED)).isEqualTo(ConnectorVerdict.FAILED);
-        assertThat(state(1, new Part(0, "STOPPED", "a:1", true, ""))).isEqualTo(ConnectorVerdict.STOPPED);
-        assertThat(state(2, RUNNING, RUNNING)).isEqualTo(ConnectorVerdict.RUNNING);
-    }
-
     private void failRun(long run, Optional<Position> position) {
         failures = List.of(new Repeatable(new TaskFailure(0, new TaskRun(run, true, true, true), "", false), position));
     }

@@ -136,7 +136,7 @@ final class TopicGiveUpCommand extends AdminCommand {
         return fields;
     }
 
-    /** @param lost what the partition's replicas have given up so far, and gets more. A later replica copies the gaps, not records */
+    /** @param lost collects what the partition's replicas have given up. A later replica copies the gaps there, and no records */
     private List<RangePart> giveUp(Admin admin, DamageRow row, List<LogRepairs.Offsets> lost) {
         var whole = new LogRepairs.Offsets(row.firstOffset(), row.lastOffset());
         var request =
@@ -177,11 +177,11 @@ final class TopicGiveUpCommand extends AdminCommand {
             return "Nothing was changed. To lose the records at these offsets for good, add "
                     + confirmation.executeOption() + '.'
                     + (isAwaited
-                            ? " While a replica is awaited, that also needs --force. Better start its broker."
+                            ? " A replica that may have them does not answer, so that also needs --force. Start its broker instead if you can."
                             : "");
         }
         if (!hasGivenUp) {
-            return "Nothing was given up, because other replicas had the records.";
+            return "Nothing was given up, because a last attempt has repaired the damage.";
         }
         return "Consumers continue behind the offsets that were given up."
                 + (force
@@ -190,8 +190,6 @@ final class TopicGiveUpCommand extends AdminCommand {
     }
 
     private static String missing(List<Integer> brokers) {
-        return brokers.isEmpty()
-                ? ""
-                : " The list lacks the brokers " + brokers + ", which did not answer when it was made.";
+        return brokers.isEmpty() ? "" : " The brokers " + brokers + " did not report their damage.";
     }
 }

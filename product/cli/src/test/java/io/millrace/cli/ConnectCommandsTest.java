@@ -487,6 +487,24 @@ class ConnectCommandsTest {
     }
 
     @Test
+    void createAndResumeReportAnUnreadableRecordUntilItIsSkipped() throws Exception {
+        target("junk");
+        root.run("topic create junk --partitions 1");
+        produce("junk", "no schema id");
+        String create = "connector create "
+                + sink("junk", "value.converter", "MillraceJsonSchemaConverter", "millrace.auto.restart", "false");
+
+        assertThat(root.run(ExitCode.FAILED, create)).contains("does not start with a schema id");
+        root.run("connector stop junk");
+        assertThat(root.run(ExitCode.FAILED, "connector resume junk")).contains("does not start with a schema id");
+
+        root.run("connector stop junk");
+        root.run("group reset connect-junk --topic junk --from 1");
+        assertThat(root.run("connector resume junk")).contains("is running");
+        root.run("connector delete junk");
+    }
+
+    @Test
     void countsTheSkippedRecordsAndDeadLettersOfASink() throws Exception {
         target("lossy");
         root.run("topic create lossy");

@@ -9,6 +9,7 @@ import io.millrace.protocol.connector.ConnectorChange;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorList.Row;
 import io.millrace.protocol.connector.ConnectorOffsets;
+import io.millrace.protocol.connector.ConnectorReport.Part;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import java.time.Duration;
 import java.util.HashMap;
@@ -35,6 +36,9 @@ public final class ConnectorClient implements AutoCloseable {
 
     /** A task counts as running before its first record, at which many fail. */
     private static final Duration FIRST_RECORDS = Duration.ofSeconds(2);
+
+    /** A sink gets its first records only after the first rebalance of its group, which brokers delay. */
+    private static final Duration FIRST_REBALANCE = Duration.ofSeconds(5);
 
     private static final long POLL_MS = 200;
     private static final String NOT_WORKING = "is saved, but does not work";
@@ -106,11 +110,21 @@ public final class ConnectorClient implements AutoCloseable {
 
     /** Returns the connector when it has left these states. Fails with the outcome if it has a problem then. */
     Row awaitStart(String name, Set<String> before, String outcome) {
-        Row started = await(name, state -> !before.contains(state));
-        boolean isNew = started.connector().history().unchangedMs() < FIRST_RECORDS.toMillis();
-        return requireNoProblem(
-                isNew ? await(name, state -> !state.equals(ConnectorVerdict.RUNNING), FIRST_RECORDS) : started,
-                outcome);
+        Row row = awaitRow(name, each -> !before.contains(each.verdict().state()) && !runsAfterFailure(each), WAIT_MAX);
+        if (row.connector().history().unchangedMs() < FIRST_RECORDS.toMillis()) {
+            Predicate<Row> hasEnded = each -> !each.verdict().state().equals(ConnectorVerdict.RUNNING);
+            row = awaitRow(name, hasEnded, FIRST_RECORDS);
+            if (row.connector().type().equals("sink")) {
+                row = awaitRow(name, hasEnded.or(each -> each.connector().lag() == 0), FIRST_REBALANCE);
+            }
+        }
+        return requireNoProblem(row, outcome);
+    }
+
+    /** Such a connector still counts as failed for a while. */
+    private static boolean runsAfterFailure(Row row) {
+        return row.verdict().state().equals(ConnectorVerdict.FAILED)
+                && row.connector().parts().noneMatch(Part::hasFailed);
     }
 
     /** Returns a running connector when it has created a topic, so that the next command can read that. */
@@ -192,14 +206,13 @@ public final class ConnectorClient implements AutoCloseable {
 
     /** Returns the connector when its state fits, or else after a limited time. */
     Row await(String name, Predicate<String> state) {
-        return await(name, state, WAIT_MAX);
+        return awaitRow(name, row -> state.test(row.verdict().state()), WAIT_MAX);
     }
 
-    private Row await(String name, Predicate<String> state, Duration limit) {
+    private Row awaitRow(String name, Predicate<Row> fits, Duration limit) {
         long deadlineNanos = System.nanoTime() + limit.toNanos();
         Optional<Row> row = find(name);
-        while (row.filter(each -> state.test(each.verdict().state())).isEmpty()
-                && System.nanoTime() - deadlineNanos < 0) {
+        while (row.filter(fits).isEmpty() && System.nanoTime() - deadlineNanos < 0) {
             Utils.sleep(POLL_MS);
             row = find(name);
         }

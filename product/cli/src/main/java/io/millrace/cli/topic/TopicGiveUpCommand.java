@@ -16,6 +16,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
@@ -33,7 +35,8 @@ import picocli.CommandLine.Parameters;
         header = "Give up damaged records of which no replica has a copy.",
         description = """
             The records at the damaged offsets are gone for good, and
-            consumers and followers continue behind them. No other record is deleted.
+            consumers and followers continue behind them. No other record is deleted,
+            but a transaction is aborted if its marker may be lost and its result is unknown.
             Each broker first asks the other replicas once more, and refuses while one that
             may be intact does not answer.\
             """,
@@ -59,6 +62,11 @@ final class TopicGiveUpCommand extends AdminCommand {
                     "Also if a replica that may be intact does not answer. If it returns, it keeps its records at these offsets.")
     boolean force;
 
+    /** The offsets that replicas have given up, by partition. A later replica copies the gaps there, and no records. */
+    private final Map<Integer, List<LogRepairs.Offsets>> lost = new HashMap<>();
+
+    private final NavigableMap<Integer, CliException> refusals = new TreeMap<>();
+
     @Override
     protected void run(Admin admin) {
         TopicDescription description = describeTopic(admin, topic);
@@ -75,11 +83,10 @@ final class TopicGiveUpCommand extends AdminCommand {
         }
         Table table = new Table("PARTITION", "FIRST-OFFSET", "LAST-OFFSET", "BROKER", execute ? "RESULT" : "STATE");
         List<Map<String, Object>> ranges = new ArrayList<>();
-        Map<Integer, List<LogRepairs.Offsets>> lostByPartition = new HashMap<>();
         try {
             for (DamageRow row : rows) {
                 for (RangePart part : execute
-                        ? giveUp(admin, row, lostByPartition.computeIfAbsent(row.partition(), _ -> new ArrayList<>()))
+                        ? giveUpUnlessRefused(admin, row)
                         : List.of(new RangePart(row.firstOffset(), row.lastOffset(), row.state()))) {
                     table.row(
                             row.partition(),
@@ -95,9 +102,13 @@ final class TopicGiveUpCommand extends AdminCommand {
                 print(table.text());
             }
         }
+        if (!refusals.isEmpty()) {
+            CliException first = refusals.firstEntry().getValue();
+            throw CliException.failed(
+                    first.getMessage() + "\nThese partitions are still damaged: " + refusals.keySet() + '.', first);
+        }
         printResult(
-                summary(rows, lostByPartition.values().stream().anyMatch(lost -> !lost.isEmpty()))
-                        + missing(report.missingBrokers()),
+                summary(rows) + missing(report.missingBrokers()),
                 "topic",
                 topic,
                 "executed",
@@ -136,8 +147,17 @@ final class TopicGiveUpCommand extends AdminCommand {
         return fields;
     }
 
-    /** @param lost collects what the partition's replicas have given up. A later replica copies the gaps there, and no records */
-    private List<RangePart> giveUp(Admin admin, DamageRow row, List<LogRepairs.Offsets> lost) {
+    /** A refusal ends the work only for its partition. */
+    private List<RangePart> giveUpUnlessRefused(Admin admin, DamageRow row) {
+        try {
+            return refusals.containsKey(row.partition()) ? List.of() : giveUp(admin, row);
+        } catch (CliException refused) {
+            refusals.put(row.partition(), refused);
+            return List.of();
+        }
+    }
+
+    private List<RangePart> giveUp(Admin admin, DamageRow row) {
         var whole = new LogRepairs.Offsets(row.firstOffset(), row.lastOffset());
         var request =
                 new GiveUpOperation.Request(row.broker(), topic, row.partition(), whole.first(), whole.last(), force);
@@ -157,8 +177,9 @@ final class TopicGiveUpCommand extends AdminCommand {
             throw CliException.failed("The damage of partition " + row.partition() + " reaches beyond the offsets "
                     + whole + ". Run the command again.");
         }
-        lost.addAll(givenUp);
-        return RangePart.split(whole, lost);
+        List<LogRepairs.Offsets> ofPartition = lost.computeIfAbsent(row.partition(), _ -> new ArrayList<>());
+        ofPartition.addAll(givenUp);
+        return RangePart.split(whole, ofPartition);
     }
 
     private static boolean overlap(DamageRow one, DamageRow other) {
@@ -168,7 +189,7 @@ final class TopicGiveUpCommand extends AdminCommand {
                 && other.firstOffset() <= one.lastOffset();
     }
 
-    private String summary(List<DamageRow> rows, boolean hasGivenUp) {
+    private String summary(List<DamageRow> rows) {
         if (rows.isEmpty()) {
             return "No damaged records are known. 'millrace cluster verify --topic " + topic + "' looks for some.";
         }
@@ -180,7 +201,7 @@ final class TopicGiveUpCommand extends AdminCommand {
                             ? " A replica that may have them does not answer, so that also needs --force. Start its broker instead if you can."
                             : "");
         }
-        if (!hasGivenUp) {
+        if (lost.values().stream().allMatch(List::isEmpty)) {
             return "Nothing was given up, because a last attempt has repaired the damage.";
         }
         return "Consumers continue behind the offsets that were given up."

@@ -106,7 +106,7 @@ class DamagedRecordsIT {
         assertThat(millrace("topic", "give-up", topic, "--execute")
                         .assertFailed()
                         .err())
-                .contains("[2] may have an intact copy", "--force");
+                .contains("[2] may have an intact copy", "--force", "still damaged: [0]");
         assertThat(millrace("topic", "give-up", topic, "--execute", "--force")
                         .assertSucceeded()
                         .out())

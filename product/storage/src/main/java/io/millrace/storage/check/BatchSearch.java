@@ -11,10 +11,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Finds the next batch behind a damaged one. The value of a record can contain a complete batch. So a batch with a valid checksum counts only
- * if the damaged header points to it, or another header or a {@link DamageFiller} follows it.
+ * if the damaged header points to it, or another header, the remains of one, or a {@link DamageFiller} follows it.
  */
 record BatchSearch(BlockReader file, int limit, long endOffset) {
     private static final int CHUNK_BYTES = 64 << 10;
+
+    /** A header from its length to its checksum, where a disk has zeroed it. */
+    private static final ByteBuffer ZEROS = ByteBuffer.allocate(RecordBatchFormat.ATTRIBUTES - RecordBatchFormat.LENGTH)
+            .asReadOnlyBuffer();
 
     /** Returns the header at a position, null if the segment ends within it. */
     @Nullable
@@ -24,7 +28,7 @@ record BatchSearch(BlockReader file, int limit, long endOffset) {
     }
 
     /** Whether a batch with a valid checksum starts at a position. */
-    boolean hasBatchAt(int position) throws IOException {
+    private boolean hasBatchAt(int position) throws IOException {
         BatchCursor batch = new BatchCursor(file, position, limit, 0);
         return batch.next() && batch.hasValidChecksum();
     }
@@ -53,7 +57,9 @@ record BatchSearch(BlockReader file, int limit, long endOffset) {
                     int position = (int) start + at;
                     boolean confirmed = position == declaredEnd
                             || RecordBatchFormat.baseOffset(chunk, at) == declaredNext
-                            || mayBeBoundary(position + RecordBatchFormat.sizeInBytes(chunk, at));
+                            || mayBeBoundary(
+                                    position + RecordBatchFormat.sizeInBytes(chunk, at),
+                                    RecordBatchFormat.lastOffset(chunk, at) + 1);
                     if (confirmed && hasBatchAt(position)) {
                         return position;
                     }
@@ -70,13 +76,22 @@ record BatchSearch(BlockReader file, int limit, long endOffset) {
                 : RecordBatchFormat.baseOffset(header, 0) == offset;
     }
 
-    private boolean mayBeBoundary(int position) throws IOException {
+    private boolean mayBeBoundary(int position, long offset) throws IOException {
         ByteBuffer header = headerAt(position);
         return header == null
                 ? position == limit
                 : isHeader(header, 0, position)
+                        || RecordBatchFormat.baseOffset(header, 0) == offset
+                        || header.slice(RecordBatchFormat.LENGTH, ZEROS.limit()).equals(ZEROS)
                         || DamageFiller.fills(header)
                         || file.isUnreadable(position, (long) position + RecordBatchFormat.HEADER_SIZE);
+    }
+
+    /** Returns the header at a position if its magic and size are valid, whatever its checksum is. Otherwise null. */
+    @Nullable
+    ByteBuffer validHeaderAt(int position) throws IOException {
+        ByteBuffer header = headerAt(position);
+        return header != null && isHeader(header, 0, position) ? header : null;
     }
 
     private boolean isHeader(ByteBuffer bytes, int at, long position) {

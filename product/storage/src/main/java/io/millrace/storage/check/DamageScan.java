@@ -22,6 +22,8 @@ public final class DamageScan {
     /** Further damage extends the last range. */
     private static final int RANGES_MAX = 1024;
 
+    private static final int NONE = -1;
+
     private final BlockReader file;
     private final SegmentBounds bounds;
     private final Predicate<BatchCursor> contradictsIndexes;
@@ -37,7 +39,7 @@ public final class DamageScan {
     private boolean hasMissedEpochStart;
 
     /** The position of a batch whose offset conflicts with the previous one, if either of them can be wrong. */
-    private int doubtful = -1;
+    private int doubtful = NONE;
 
     /**
      * Starts at a batch, or at the end.
@@ -64,9 +66,10 @@ public final class DamageScan {
     /** Moves to the next intact batch. Returns false at the end of the segment, and must not be called again then. */
     public boolean next() throws IOException {
         int from = position;
+        int damaged = NONE;
         LogDamage.Cause first = null;
         while (position < limit) {
-            LogDamage.Cause cause = examine(position > from);
+            LogDamage.Cause cause = examine(damaged);
             if (cause == null) {
                 add(from, position, batch.baseOffset(), first);
                 position = batch.endPosition();
@@ -75,6 +78,7 @@ public final class DamageScan {
                 return true;
             }
             first = first == null ? cause : first;
+            damaged = position;
             position = search.behind(position, nextOffset);
             batch = new BatchCursor(file, position, limit, BatchCursor.SCAN_BYTES);
         }
@@ -125,15 +129,16 @@ public final class DamageScan {
                 file.isUnreadable(from, to) ? LogDamage.Cause.UNREADABLE : cause));
     }
 
-    /** @param followsDamage whether damaged bytes lie between the last intact batch and this one */
-    private LogDamage.@Nullable Cause examine(boolean followsDamage) throws IOException {
+    /** @param damaged the position of the damaged batch before this one, or {@link #NONE} behind an intact one */
+    private LogDamage.@Nullable Cause examine(int damaged) throws IOException {
         if (!batch.next()) {
             return LogDamage.Cause.HEADER;
         }
         if (!batch.hasValidChecksum() || file.isUnreadable(position, batch.endPosition())) {
             return LogDamage.Cause.CHECKSUM;
         }
-        boolean isDoubtful = position == doubtful || (followsDamage && hasZeroedOffset());
+        boolean isDoubtful =
+                position == doubtful || (damaged != NONE && (hasZeroedOffset() || belongsElsewhere(damaged)));
         return !isDoubtful && hasRightOffset() && hasRightEpoch() ? null : LogDamage.Cause.HEADER;
     }
 
@@ -152,6 +157,21 @@ public final class DamageScan {
                         && Long.numberOfTrailingZeros(gap) >= usedBytes * Byte.SIZE);
     }
 
+    /** Whether the headers of the damaged batch before it and of the following one leave exactly its offsets free, but at another place. */
+    private boolean belongsElsewhere(int damaged) throws IOException {
+        ByteBuffer before = search.validHeaderAt(damaged);
+        if (before == null || damaged + RecordBatchFormat.sizeInBytes(before, 0) != position) {
+            return false;
+        }
+        long shift = RecordBatchFormat.lastOffset(before, 0) + 1 - batch.baseOffset();
+        return shift != 0 && followingBaseOffset() == batch.lastOffset() + 1 + shift;
+    }
+
+    private long followingBaseOffset() throws IOException {
+        ByteBuffer following = search.headerAt(batch.endPosition());
+        return following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
+    }
+
     private boolean hasRightOffset() throws IOException {
         long base = batch.baseOffset();
         long count = batch.lastOffset() - base + 1;
@@ -161,13 +181,12 @@ public final class DamageScan {
         if (base == nextOffset) {
             return true;
         }
-        ByteBuffer following = search.headerAt(batch.endPosition());
-        long followingBase = following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
+        long followingBase = followingBaseOffset();
         // If this batch cannot fit before the following one, that one is wrong.
         if (followingBase < base + count
                 && followingBase >= nextOffset + count
-                && search.hasBatchAt(batch.endPosition())) {
-            doubtful = followingBase == nextOffset + count ? -1 : batch.endPosition();
+                && search.validHeaderAt(batch.endPosition()) != null) {
+            doubtful = followingBase == nextOffset + count ? NONE : batch.endPosition();
             return false;
         }
         return !contradictsIndexes.test(batch);

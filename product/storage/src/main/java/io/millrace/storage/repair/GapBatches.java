@@ -22,8 +22,6 @@ import org.apache.kafka.common.errors.PolicyViolationException;
  * records for the rest, which consumers and followers pass as they pass compacted ones. Pure.
  */
 final class GapBatches {
-    private static final int MARKER_BYTES =
-            new TransactionMarker(false, 0).batch(0, 0, (short) 0).remaining();
     private static final int NONE = -1;
 
     private final LogDamage range;
@@ -51,7 +49,13 @@ final class GapBatches {
      * @param isIndexReliable whether the transaction indexes were written while the range was intact. Otherwise a lost marker may have been
      *     either kind, and its transaction is aborted
      */
-    GapBatches(LogDamage range, LeaderEpochs epochs, List<Open> transactions, boolean isIndexReliable, long nowMs) {
+    GapBatches(
+            LogDamage range,
+            LeaderEpochs epochs,
+            List<Open> transactions,
+            boolean isIndexReliable,
+            boolean mayHaveMarkers,
+            long nowMs) {
         this.range = range;
         this.epochs = epochs;
         transactions.stream()
@@ -61,19 +65,13 @@ final class GapBatches {
                 .filter(open -> !range.contains(open.abortOffset()) && (!isIndexReliable || open.abortOffset() < 0))
                 .sorted(Comparator.comparing(open -> open.sequel() == Sequel.ABORT))
                 .toList();
-        for (Open open : mayHaveMarkers() ? undecided : List.<Open>of()) {
+        for (Open open : mayHaveMarkers ? undecided : List.<Open>of()) {
             if (!isIndexReliable) {
                 abort(open, nowMs);
             } else if (open.sequel() == Sequel.ABORT || open.sequel() == Sequel.NO_MARKER) {
                 freeOffset().ifPresent(offset -> markers.put(offset, marker(open, true, nowMs)));
             }
         }
-    }
-
-    private boolean mayHaveMarkers() {
-        return range.firstOffset() < range.lastOffset()
-                || range.cause() == LogDamage.Cause.MISSING
-                || range.endPosition() - range.position() == MARKER_BYTES;
     }
 
     private void abort(Open open, long nowMs) {
@@ -107,7 +105,7 @@ final class GapBatches {
                 .filter(range::contains)
                 .forEach(starts::add);
         markers.keySet().forEach(offset -> starts.addAll(List.of(offset, offset + 1)));
-        ByteBuffer all = ByteBuffer.allocate(starts.size() * MARKER_BYTES);
+        ByteBuffer all = ByteBuffer.allocate(starts.size() * LostMarkers.MARKER_BYTES);
         for (long start : starts.headSet(range.lastOffset(), true)) {
             int epoch = epochs.epochAt(start).orElse(NONE);
             ByteBuffer marker = markers.get(start);

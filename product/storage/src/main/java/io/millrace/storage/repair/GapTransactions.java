@@ -61,11 +61,19 @@ final class GapTransactions {
                                 .orElse(-1),
                         sequels.getOrDefault(producer.producerId(), GapBatches.Sequel.NO_MARKER)))
                 .toList();
+        SegmentList segments = state.segments();
+        int index = segments.floor(range.segmentBaseOffset());
+        var markers = new LostMarkers(
+                log.volume().disk(),
+                segments.get(index),
+                segments.endOf(index, log.end().offset()),
+                range);
         return new GapBatches(
                 range,
                 state.epochs(),
                 transactions,
                 isIndexReliable,
+                !open.isEmpty() && markers.arePossible(),
                 log.volume().nowMs());
     }
 

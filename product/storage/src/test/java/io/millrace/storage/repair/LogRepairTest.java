@@ -104,8 +104,9 @@ class LogRepairTest {
     }
 
     /** Runs of damaged batches that differ between the replicas leave single copied batches between the remains of their damage. */
-    @Test
-    void givingUpLosesOnlyTheBatchesThatAreDamagedInAllReplicas() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givingUpLosesOnlyTheBatchesThatAreDamagedInAllReplicas(boolean damagesHeaders) throws IOException {
         Random random = new Random(81);
         for (int round = 0; round < 30; round++) {
             List<Replica> replicas = List.of(filled(1, 35), filled(2, 35), filled(3, 35));
@@ -114,7 +115,22 @@ class LogRepairTest {
                 long[] offsets = LongStream.range(0, 35)
                         .filter(_ -> random.nextInt(4) > 0)
                         .toArray();
-                each.flip(offsets);
+                for (Replica.Place place :
+                        LongStream.of(offsets).mapToObj(each::place).toList()) {
+                    switch (damagesHeaders ? random.nextInt(4) : 0) {
+                        case 0 -> each.sim().disk().flipBit(place.file(), place.position() + place.size() - 1, 3);
+                        case 1 ->
+                            each.sim()
+                                    .disk()
+                                    .flipBit(
+                                            place.file(),
+                                            place.position() + RecordBatchFormat.LENGTH + 3,
+                                            random.nextInt(8));
+                        case 2 ->
+                            each.sim().disk().flipBit(place.file(), place.position() + RecordBatchFormat.MAGIC, 0);
+                        default -> each.zero(place);
+                    }
+                }
                 lost.retainAll(LongStream.of(offsets).boxed().toList());
             }
 
@@ -131,6 +147,73 @@ class LogRepairTest {
                                 .toList());
             }
         }
+    }
+
+    /** The offset of batch 14 becomes 15, and that of batch 15 becomes 14. */
+    @ParameterizedTest
+    @CsvSource({"14, 13, 15", "15, 13, 14", "14, 12, 13"})
+    void replacesABatchWithAChangedOffsetBesideOtherDamage(int changed, int first, int second) throws IOException {
+        Replica.Place place = replica.place(changed);
+        replica.flip(first, second);
+        replica.sim().disk().flipBit(place.file(), place.position() + Long.BYTES - 1, 0);
+
+        replica.repairFrom(intact);
+
+        assertThat(replica.bytes()).isEqualTo(intact.bytes());
+    }
+
+    /** After a restart, only the headers or the sequence numbers show that the range had no marker. */
+    @ParameterizedTest
+    @CsvSource({"false, 1, 0 3", "false, 2, 0 1", "true, 1, 0 3"})
+    void givingUpRecordsOfACommittedTransactionKeepsTheOthers(boolean zeroes, int first, String visible)
+            throws IOException {
+        Replica damaged = new Replica(3, LogConfig.DEFAULTS);
+        for (int i = 0; i < 4; i++) {
+            damaged.append(Replica.transactional(7, i, "k", String.valueOf(i)), 1);
+        }
+        damaged.append(Batches.marker(7, 0, true), 1);
+        loadAcrossDamage(damaged, zeroes, first, first + 1);
+
+        damaged.giveUp(first, first + 1);
+
+        assertThat(String.join(" ", damaged.committed()).replace("k=", "")).isEqualTo(visible);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void givingUpAnAbortMarkerBetweenRecordsOfOneProducerHidesThoseBefore(boolean zeroes) throws IOException {
+        Replica damaged = new Replica(3, LogConfig.DEFAULTS);
+        damaged.append(Replica.transactional(7, 0, "aborted", "0"), 1);
+        damaged.append(Batches.marker(7, 0, false), 1);
+        damaged.append(Replica.transactional(7, 1, "lost", "2"), 1);
+        damaged.append(Replica.transactional(7, 2, "committed", "3"), 1);
+        damaged.append(Batches.marker(7, 0, true), 1);
+        loadAcrossDamage(damaged, zeroes, 1, 2);
+
+        damaged.giveUp(1, 2);
+
+        assertThat(damaged.committed()).containsExactly("committed=3");
+    }
+
+    private static void loadAcrossDamage(Replica replica, boolean zeroes, long... offsets) throws IOException {
+        replica.checkpoint(); // behind it, zeros are an interrupted write
+        Path segment = replica.place(0).file();
+        if (zeroes) {
+            for (Replica.Place place :
+                    LongStream.of(offsets).mapToObj(replica::place).toList()) {
+                replica.zero(place);
+            }
+        } else {
+            replica.flip(offsets);
+        }
+        for (String suffix : List.of(".snapshot", ".txnindex")) {
+            for (String name : replica.files(suffix)) {
+                replica.sim().disk().lose(segment.resolveSibling(name));
+            }
+        }
+        replica.sim().kill();
+        assertThat(replica.committed()).isEmpty();
+        assertThat(replica.files(".incomplete")).hasSize(1);
     }
 
     @Test

@@ -15,6 +15,7 @@ import io.millrace.storage.LogSlice;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.SimStore;
 import io.millrace.storage.TestStore;
+import io.millrace.storage.disk.CheckedFile;
 import io.millrace.storage.partition.RelocatableLog;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -31,6 +32,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.utils.Utils;
 
 /** One log in a simulated store of its own, with a clock that the test sets. */
 final class Replica {
@@ -104,6 +106,17 @@ final class Replica {
     void flip(long... offsets) throws IOException {
         for (Place place : LongStream.of(offsets).mapToObj(this::place).toList()) {
             sim.disk().flipBit(place.file(), place.position() + place.size() - 1, 3);
+        }
+    }
+
+    void zero(Place place) throws IOException {
+        byte[] bytes = Utils.toArray(CheckedFile.readAll(sim.disk(), place.file()));
+        for (int at = place.position(); at < place.position() + place.size(); at++) {
+            for (int bit = 0; bit < Byte.SIZE; bit++) {
+                if ((bytes[at] >> bit & 1) != 0) {
+                    sim.disk().flipBit(place.file(), at, bit);
+                }
+            }
         }
     }
 

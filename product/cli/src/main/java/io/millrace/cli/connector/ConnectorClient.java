@@ -111,12 +111,14 @@ public final class ConnectorClient implements AutoCloseable {
     /** Returns the connector when it has left these states. Fails with the outcome if it has a problem then. */
     Row awaitStart(String name, Set<String> before, String outcome) {
         Row row = awaitRow(name, each -> !before.contains(each.verdict().state()) && !runsAfterFailure(each), WAIT_MAX);
-        if (row.connector().history().unchangedMs() < FIRST_RECORDS.toMillis()) {
-            Predicate<Row> hasEnded = each -> !each.verdict().state().equals(ConnectorVerdict.RUNNING);
+        long runningMs = row.connector().history().unchangedMs();
+        Predicate<Row> hasEnded = each -> !each.verdict().state().equals(ConnectorVerdict.RUNNING);
+        if (runningMs < FIRST_RECORDS.toMillis()) {
             row = awaitRow(name, hasEnded, FIRST_RECORDS);
-            if (row.connector().type().equals("sink")) {
-                row = awaitRow(name, hasEnded.or(each -> each.connector().lag() == 0), FIRST_REBALANCE);
-            }
+        }
+        if (row.connector().type().equals("sink")
+                && runningMs < FIRST_RECORDS.plus(FIRST_REBALANCE).toMillis()) {
+            row = awaitRow(name, hasEnded.or(each -> each.connector().lag() == 0), FIRST_REBALANCE);
         }
         return requireNoProblem(row, outcome);
     }

@@ -69,7 +69,7 @@ abstract class ConnectorControlCommand extends ConnectorSubcommand {
     @Command(
             name = "resume",
             header = "Resume a paused or stopped connector.",
-            description = "It continues at its offsets.",
+            description = "It continues at its offsets. The command waits until a recent failure is 30 seconds old.",
             footer = """
             Example:
               millrace connector resume shop-db\

@@ -6,6 +6,7 @@ import static io.millrace.connect.converter.JsonSchemaKeywords.choicesBesideNull
 import static io.millrace.connect.converter.JsonSchemaKeywords.describesMore;
 import static io.millrace.connect.converter.JsonSchemaKeywords.hasVaryingValues;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isNullable;
+import static io.millrace.connect.converter.JsonSchemaKeywords.isObject;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isPlain;
 import static io.millrace.connect.converter.JsonSchemaKeywords.isStruct;
 import static io.millrace.connect.converter.JsonSchemaKeywords.typeOfLiterals;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -101,7 +101,11 @@ final class JsonSchemaMapping {
         if (part.has("$ref")) {
             schema = referenced(document, part.path("$ref").asText(), isOptional);
         } else if (part.has("allOf")) {
-            schema = allOf(document, part, isOptional);
+            // Generators mark one branch, although the others then still forbid null.
+            boolean namesNull = part.path("allOf")
+                    .valueStream()
+                    .anyMatch(branch -> isNullable(branch) || types(branch).contains("null"));
+            schema = allOf(document, part, isOptional || namesNull);
         } else if (!part.has("type") && (part.has("oneOf") || part.has("anyOf"))) {
             List<JsonNode> others = choicesBesideNull(part);
             boolean hasNull = others.size() < choices(part).size();
@@ -153,11 +157,7 @@ final class JsonSchemaMapping {
         }
         Map<String, Schema> fields = new LinkedHashMap<>();
         Map<String, Schema> onlyRestricted = new LinkedHashMap<>();
-        List<JsonNode> objects = Stream.concat(
-                        Stream.of(part), part.path("allOf").valueStream())
-                .filter(JsonSchemaKeywords::isObject)
-                .toList();
-        boolean allowsNull = objects.stream().allMatch(JsonSchemaKeywords::isNullable);
+        boolean isObject = isObject(part) || part.path("allOf").valueStream().anyMatch(JsonSchemaKeywords::isObject);
         for (JsonNode branch : branches) {
             Schema schema = isPlain(branch)
                     ? struct(references.documentOf(branch, document), branch)
@@ -165,7 +165,7 @@ final class JsonSchemaMapping {
             if (schema.type() != Schema.Type.STRUCT) {
                 return JSON_TEXT;
             }
-            allowsNull &= isPlain(branch) || schema.isOptional();
+            isObject |= !isPlain(branch) && !schema.isOptional();
             for (Field field : schema.fields()) {
                 JsonNode property = branch.path("properties").path(field.name());
                 boolean isInteger = field.schema().type() == Schema.Type.INT64; // narrows a number, also as a choice
@@ -180,12 +180,12 @@ final class JsonSchemaMapping {
         Map<String, JsonNode> inherited = defaults.ofProperties(parentsFirst);
         fields.replaceAll(
                 (name, schema) -> withDefault(schema, inherited.getOrDefault(name, MissingNode.getInstance())));
-        if (fields.isEmpty() || (objects.isEmpty() && branches.stream().allMatch(JsonSchemaKeywords::isPlain))) {
+        if (fields.isEmpty() || (!isObject && branches.stream().allMatch(JsonSchemaKeywords::isPlain))) {
             return JSON_TEXT;
         }
         SchemaBuilder struct = SchemaBuilder.struct();
         fields.forEach(struct::field);
-        return SchemaAttributes.build(struct, attributes(part), isOptional || allowsNull);
+        return SchemaAttributes.build(struct, attributes(part), isOptional || !isObject);
     }
 
     /** Returns the branches of an allOf that can affect its schema. The part's other keywords are the last one. */

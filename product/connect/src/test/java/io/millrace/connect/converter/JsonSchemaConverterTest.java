@@ -26,6 +26,7 @@ import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.json.JsonConverter;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -284,6 +285,21 @@ class JsonSchemaConverterTest extends ConverterContract {
         assertThat(String.valueOf(plain(read(framed(schema, "[null, {\"a\": 9007199254740993}]"))
                         .value())))
                 .isEqualTo("[null, {a=9007199254740993}]");
+    }
+
+    /** zod-to-openapi writes these. */
+    @ParameterizedTest
+    @ValueSource(strings = {"{'nullable': true}", "{'type': ['object', 'null'], 'properties': {'b': {}}}"})
+    void keepsANullThatOneBranchOfAnAllOfNames(String branch) throws IOException {
+        String text = "{'type': 'array', 'items': {'allOf': [{'$ref': '#/$defs/a'}, " + branch
+                + "]}, '$defs': {'a': {'type': 'object', 'properties': {'a': {}}}}}";
+
+        assertThat(read(framed(new SchemaSource(SchemaType.JSON, text.replace('\'', '"')), "[null, {}]"))
+                        .value())
+                .asInstanceOf(InstanceOfAssertFactories.LIST)
+                .satisfiesExactly(
+                        first -> assertThat(first).isNull(),
+                        second -> assertThat(second).isInstanceOf(Struct.class));
     }
 
     @Test

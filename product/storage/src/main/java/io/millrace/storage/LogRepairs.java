@@ -2,6 +2,7 @@ package io.millrace.storage;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.kafka.common.TopicIdPartition;
 
 /**
@@ -20,7 +21,7 @@ public interface LogRepairs {
     CompletableFuture<Outcome> repair(TopicIdPartition partition, Source source, boolean mayMerge);
 
     /** Replaces the damaged ranges that lie within these offsets by batches without records. */
-    CompletableFuture<Outcome> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset);
+    CompletableFuture<Loss> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset);
 
     /** Rebuilds producers and transactions if they were loaded across damage. To be called when a log has no damage any more. */
     CompletableFuture<Void> finish(TopicIdPartition partition);
@@ -37,6 +38,22 @@ public interface LogRepairs {
      * @param needsMerge whether the source has more of the damaged offsets, which only a merge can use
      */
     record Outcome(List<Offsets> replaced, boolean needsMerge) {}
+
+    /**
+     * The result of giving up.
+     *
+     * @param replaced the offsets that were given up
+     * @param aborted for each transaction that was aborted because its marker may be lost, the offsets from its start to the damage
+     */
+    record Loss(List<Offsets> replaced, List<Offsets> aborted) {
+        public static final Loss NONE = new Loss(List.of(), List.of());
+
+        public Loss plus(Loss other) {
+            return new Loss(
+                    Stream.concat(replaced.stream(), other.replaced.stream()).toList(),
+                    Stream.concat(aborted.stream(), other.aborted.stream()).toList());
+        }
+    }
 
     /** Offsets from the first to the last one. */
     record Offsets(long first, long last) {

@@ -35,8 +35,8 @@ public record GiveUpOperation(Replication replication)
         }
     }
 
-    /** @param ranges what a last attempt has not repaired. Brokers before 1.2 do not name them */
-    public record Result(List<LogRepairs.Offsets> ranges) {}
+    /** The parts of a {@link LogRepairs.Loss}. Brokers before 1.2 name neither. */
+    public record Result(List<LogRepairs.Offsets> ranges, List<LogRepairs.Offsets> aborted) {}
 
     @Override
     public OperationType<Request, Result> type() {
@@ -73,7 +73,8 @@ public record GiveUpOperation(Replication replication)
         return replication
                 .repairs()
                 .giveUp(replica, request.offsets(), request.force())
-                .thenApply(ranges -> {
+                .thenApply(loss -> {
+                    List<LogRepairs.Offsets> ranges = loss.replaced();
                     if (ranges.isEmpty()) {
                         throw new ResourceNotFoundException("No damaged range of " + request.id()
                                 + " lies within the offsets " + request.offsets() + ".");
@@ -84,7 +85,7 @@ public record GiveUpOperation(Replication replication)
                             request.topic(),
                             "partition " + request.partition() + ": damaged offsets " + range + " given up on broker "
                                     + request.broker() + ": " + reason));
-                    return new Result(ranges);
+                    return new Result(ranges, loss.aborted());
                 });
     }
 }

@@ -21,7 +21,10 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.errors.CorruptRecordException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.ReplicaNotAvailableException;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -163,11 +166,21 @@ final class TopicGiveUpCommand extends AdminCommand {
                 new GiveUpOperation.Request(row.broker(), topic, row.partition(), whole.first(), whole.last(), force);
         List<LogRepairs.Offsets> givenUp;
         try {
-            List<LogRepairs.Offsets> named =
-                    operations(admin).call(GiveUpOperation.TYPE, request).ranges();
-            givenUp = named.isEmpty() ? List.of(whole) : named;
+            GiveUpOperation.Result result = operations(admin).call(GiveUpOperation.TYPE, request);
+            givenUp = result.ranges().isEmpty() ? List.of(whole) : result.ranges();
+            result.aborted()
+                    .forEach(
+                            offsets -> warn(
+                                    "In partition " + row.partition() + ", a transaction within the offsets " + offsets
+                                            + " was aborted, because its marker may be lost. If it continued behind the damage, consumers with read_committed get only that part."));
         } catch (PolicyViolationException refused) {
             throw CliException.failed(String.valueOf(refused.getMessage()), refused);
+        } catch (CorruptRecordException | KafkaStorageException | ReplicaNotAvailableException e) {
+            throw CliException.failed(
+                    "Cannot give up the offsets " + whole + " of partition " + row.partition() + " on broker "
+                            + row.broker() + ": " + e.getMessage()
+                            + ". See that broker's log, and run the command again.",
+                    e);
         } catch (ResourceNotFoundException _) {
             givenUp = List.of();
         }

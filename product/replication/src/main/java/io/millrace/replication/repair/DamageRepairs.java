@@ -13,7 +13,6 @@ import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -154,10 +153,8 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
      * Gives up the damage of this replica that lies within some offsets, if a last attempt does not repair it.
      *
      * @param force whether to do so although a replica that may be intact does not answer
-     * @return the offsets that were given up
      */
-    public CompletableFuture<List<LogRepairs.Offsets>> giveUp(
-            Partition partition, LogRepairs.Offsets offsets, boolean force) {
+    public CompletableFuture<LogRepairs.Loss> giveUp(Partition partition, LogRepairs.Offsets offsets, boolean force) {
         Optional<LogRepairs.Offsets> awaited = partition.awaitedOffsets();
         PartitionLog log = partition.logIfOpen();
         if (awaited.isEmpty() || log == null) {

@@ -171,16 +171,16 @@ final class DamagedReplica {
     }
 
     /** Runs a last round, and gives up the damage within these offsets that remains. */
-    CompletableFuture<List<LogRepairs.Offsets>> giveUp(LogRepairs.Offsets offsets, boolean force) {
+    CompletableFuture<LogRepairs.Loss> giveUp(LogRepairs.Offsets offsets, boolean force) {
         return giveUp(offsets, force, LAST_ROUNDS_MAX);
     }
 
     /** A check during a round can find more damage, for which the earlier sources were not asked. So the round must have changed nothing. */
-    private CompletableFuture<List<LogRepairs.Offsets>> giveUp(LogRepairs.Offsets offsets, boolean force, int rounds) {
+    private CompletableFuture<LogRepairs.Loss> giveUp(LogRepairs.Offsets offsets, boolean force, int rounds) {
         List<LogRepairs.Offsets> asked = damageWithin(offsets);
         return runRound().thenCompose(round -> {
             if (!isDamaged()) {
-                return CompletableFuture.completedFuture(List.of());
+                return CompletableFuture.completedFuture(LogRepairs.Loss.NONE);
             }
             if (round.hasRepaired() || !asked.equals(damageWithin(offsets))) {
                 if (rounds == 1) {
@@ -208,16 +208,15 @@ final class DamagedReplica {
     }
 
     /** The log skips a range that its own last check finds to be larger. */
-    private CompletableFuture<List<LogRepairs.Offsets>> giveUpEach(List<LogRepairs.Offsets> ranges) {
-        CompletableFuture<List<LogRepairs.Offsets>> done = CompletableFuture.completedFuture(List.of());
+    private CompletableFuture<LogRepairs.Loss> giveUpEach(List<LogRepairs.Offsets> ranges) {
+        CompletableFuture<LogRepairs.Loss> done = CompletableFuture.completedFuture(LogRepairs.Loss.NONE);
         for (LogRepairs.Offsets range : ranges) {
             done = done.thenCompose(earlier -> services.logs()
                     .repairs()
                     .giveUp(id, range.first(), range.last())
-                    .thenApply(outcome -> {
-                        services.events().gaveUp(id, outcome.replaced());
-                        return Stream.concat(earlier.stream(), outcome.replaced().stream())
-                                .toList();
+                    .thenApply(loss -> {
+                        services.events().gaveUp(id, loss);
+                        return earlier.plus(loss);
                     }));
         }
         return done;

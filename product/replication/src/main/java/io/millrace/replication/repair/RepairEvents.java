@@ -60,8 +60,13 @@ public final class RepairEvents {
     }
 
     /** The history gets this from the handler of the request, which knows the user. */
-    void gaveUp(TopicIdPartition partition, List<LogRepairs.Offsets> ranges) {
-        for (LogRepairs.Offsets offsets : ranges) {
+    void gaveUp(TopicIdPartition partition, LogRepairs.Loss loss) {
+        loss.aborted()
+                .forEach(offsets -> report(
+                        partition,
+                        "a transaction within the offsets " + offsets
+                                + " was aborted, because its marker may be lost"));
+        for (LogRepairs.Offsets offsets : loss.replaced()) {
             givenUpOffsets.add(offsets.last() - offsets.first() + 1);
             LOG.warn("{}: gave up the damaged offsets {}", partition.topicPartition(), offsets);
         }

@@ -94,6 +94,14 @@ record BatchSearch(BlockReader file, int limit, long endOffset) {
         return header != null && isHeader(header, 0, position) ? header : null;
     }
 
+    /** Whether the bytes at a position are neither a header with a possible offset, nor what a repair has written. */
+    boolean hasDamagedHeaderAt(int position, long firstOffset) throws IOException {
+        ByteBuffer header = headerAt(position);
+        return header != null
+                && !DamageFiller.fills(header)
+                && !(isHeader(header, 0, position) && isInRange(header, 0, firstOffset));
+    }
+
     private boolean isHeader(ByteBuffer bytes, int at, long position) {
         return RecordBatchFormat.magic(bytes, at) == RecordBatchFormat.MAGIC_V2 && fits(bytes, at, position);
     }

@@ -45,7 +45,7 @@ public final class DamageScan {
      * Starts at a batch, or at the end.
      *
      * @param nextOffset the offset behind the batches before that position
-     * @param contradictsIndexes whether the indexes prove that a batch had another offset
+     * @param contradictsIndexes whether the indexes, or an earlier check, prove that a batch had another offset
      */
     public DamageScan(
             BlockReader file,
@@ -137,9 +137,37 @@ public final class DamageScan {
         if (!batch.hasValidChecksum() || file.isUnreadable(position, batch.endPosition())) {
             return LogDamage.Cause.CHECKSUM;
         }
-        boolean isDoubtful =
-                position == doubtful || (damaged != NONE && (hasZeroedOffset() || belongsElsewhere(damaged)));
-        return !isDoubtful && hasRightOffset() && hasRightEpoch() ? null : LogDamage.Cause.HEADER;
+        boolean isPlaced = position != doubtful
+                && (damaged == NONE ? !hasGapBeforeDamage() && hasRightOffset() : hasRightOffsetBehind(damaged));
+        return isPlaced && hasRightEpoch() ? null : LogDamage.Cause.HEADER;
+    }
+
+    /** Whether a batch follows a gap that the log should not have, and the header that could confirm its offset is damaged. */
+    private boolean hasGapBeforeDamage() throws IOException {
+        return !bounds.mayHaveGaps()
+                && batch.baseOffset() > nextOffset
+                && followingBaseOffset() != batch.lastOffset() + 1
+                && search.hasDamagedHeaderAt(batch.endPosition(), nextOffset);
+    }
+
+    /** The header of the damaged batch before it confirms the offset. With the following header, it can also prove another one. */
+    private boolean hasRightOffsetBehind(int damaged) throws IOException {
+        if (hasZeroedOffset()) {
+            return false;
+        }
+        ByteBuffer before = search.validHeaderAt(damaged);
+        if (before == null || damaged + RecordBatchFormat.sizeInBytes(before, 0) != position) {
+            return hasRightOffset();
+        }
+        long shift = RecordBatchFormat.lastOffset(before, 0) + 1 - batch.baseOffset();
+        return shift == 0
+                ? isWithinBounds()
+                : followingBaseOffset() != batch.lastOffset() + 1 + shift && hasRightOffset();
+    }
+
+    private boolean isWithinBounds() {
+        long count = batch.lastOffset() - batch.baseOffset() + 1;
+        return batch.baseOffset() >= nextOffset && batch.baseOffset() <= bounds.endOffset() - count;
     }
 
     /**
@@ -157,16 +185,6 @@ public final class DamageScan {
                         && Long.numberOfTrailingZeros(gap) >= usedBytes * Byte.SIZE);
     }
 
-    /** Whether the headers of the damaged batch before it and of the following one leave exactly its offsets free, but at another place. */
-    private boolean belongsElsewhere(int damaged) throws IOException {
-        ByteBuffer before = search.validHeaderAt(damaged);
-        if (before == null || damaged + RecordBatchFormat.sizeInBytes(before, 0) != position) {
-            return false;
-        }
-        long shift = RecordBatchFormat.lastOffset(before, 0) + 1 - batch.baseOffset();
-        return shift != 0 && followingBaseOffset() == batch.lastOffset() + 1 + shift;
-    }
-
     private long followingBaseOffset() throws IOException {
         ByteBuffer following = search.headerAt(batch.endPosition());
         return following == null ? bounds.endOffset() : RecordBatchFormat.baseOffset(following, 0);
@@ -175,7 +193,7 @@ public final class DamageScan {
     private boolean hasRightOffset() throws IOException {
         long base = batch.baseOffset();
         long count = batch.lastOffset() - base + 1;
-        if (base < nextOffset || base > bounds.endOffset() - count) {
+        if (!isWithinBounds()) {
             return false;
         }
         if (base == nextOffset) {

@@ -243,12 +243,12 @@ final class LogScan {
 
     private SegmentBounds bounds(Target log, Segment of, LogPosition end, long endOffset) {
         LogState state = log.state();
-        if (of.baseOffset() >= end.segmentBaseOffset()) {
-            return new SegmentBounds(of.baseOffset(), end.position(), end.offset(), true, state.epochs());
-        }
-        boolean mayEndWithGap = state.config().cleanup().compacts()
+        boolean mayHaveGaps = state.config().cleanup().compacts()
                 || log.volume().cleanedOffsets().changedTo(partition) > of.baseOffset();
-        return new SegmentBounds(of.baseOffset(), of.sizeInBytes(), endOffset, mayEndWithGap, state.epochs());
+        return of.baseOffset() >= end.segmentBaseOffset()
+                ? new SegmentBounds(of.baseOffset(), end.position(), end.offset(), mayHaveGaps, true, state.epochs())
+                : new SegmentBounds(
+                        of.baseOffset(), of.sizeInBytes(), endOffset, mayHaveGaps, mayHaveGaps, state.epochs());
     }
 
     private OpenTransactions transactions(Target log) {

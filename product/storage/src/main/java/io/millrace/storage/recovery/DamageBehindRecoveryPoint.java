@@ -71,7 +71,7 @@ final class DamageBehindRecoveryPoint {
         }
         long endOffset = next == null ? segment.baseOffset() + Integer.MAX_VALUE + 1 : next;
         var bounds = new SegmentBounds(
-                segment.baseOffset(), segment.sizeInBytes(), endOffset, mayEndWithGap, LeaderEpochs.NONE);
+                segment.baseOffset(), segment.sizeInBytes(), endOffset, true, mayEndWithGap, LeaderEpochs.NONE);
         List<LogDamage> damage = new ArrayList<>();
         try (IntactBatches batches = new IntactBatches(disk, segment, bounds, position, offset)) {
             while (batches.next()) {

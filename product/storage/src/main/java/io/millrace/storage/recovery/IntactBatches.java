@@ -25,7 +25,7 @@ public final class IntactBatches implements Closeable {
     IntactBatches(Disk disk, Segment segment, SegmentBounds bounds, int position, long nextOffset) throws IOException {
         this.segment = segment;
         this.file = BlockReader.cached(disk.openToRead(segment.log().path()));
-        this.scan = new DamageScan(file, bounds, position, nextOffset, _ -> false);
+        this.scan = new DamageScan(file, bounds, position, nextOffset, batch -> isKnownDamage(segment, batch));
     }
 
     /**
@@ -35,7 +35,8 @@ public final class IntactBatches implements Closeable {
      */
     public static IntactBatches from(Disk disk, Segment segment, long offset, long endOffset) throws IOException {
         int position = offset <= segment.baseOffset() ? 0 : Math.max(0, exactPosition(segment, offset));
-        var bounds = new SegmentBounds(segment.baseOffset(), segment.sizeInBytes(), endOffset, true, LeaderEpochs.NONE);
+        var bounds = new SegmentBounds(
+                segment.baseOffset(), segment.sizeInBytes(), endOffset, true, true, LeaderEpochs.NONE);
         return new IntactBatches(disk, segment, bounds, position, position == 0 ? segment.baseOffset() : offset);
     }
 
@@ -72,12 +73,16 @@ public final class IntactBatches implements Closeable {
     /** Moves to the next batch. Must not be called again after it has returned false. */
     public boolean next() throws IOException {
         while (scan.next()) {
-            LogDamage known = segment.damage().behind(batch().position());
-            if (known == null || known.position() > batch().position()) {
+            if (!isKnownDamage(segment, batch())) {
                 return true;
             }
         }
         return false;
+    }
+
+    private static boolean isKnownDamage(Segment segment, BatchCursor batch) {
+        LogDamage known = segment.damage().behind(batch.position());
+        return known != null && known.position() <= batch.position();
     }
 
     public BatchCursor batch() {

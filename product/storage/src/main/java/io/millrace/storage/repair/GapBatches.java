@@ -3,9 +3,11 @@ package io.millrace.storage.repair;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.LogDamage;
+import io.millrace.storage.LogRepairs;
 import io.millrace.storage.log.LeaderEpochs;
 import io.millrace.storage.verification.LogProducer;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NavigableMap;
@@ -27,6 +29,7 @@ final class GapBatches {
     private final LogDamage range;
     private final LeaderEpochs epochs;
     private final NavigableMap<Long, ByteBuffer> markers = new TreeMap<>();
+    private final List<LogRepairs.Offsets> abortedWithoutProof = new ArrayList<>();
 
     /** What follows the range for a transaction that is open at its start. */
     enum Sequel {
@@ -78,6 +81,8 @@ final class GapBatches {
         OptionalLong offset = freeOffset();
         if (offset.isPresent()) {
             markers.put(offset.getAsLong(), marker(open, false, nowMs));
+            abortedWithoutProof.add(
+                    new LogRepairs.Offsets(open.producer().transactionStart(), range.firstOffset() - 1));
         } else if (open.sequel() != Sequel.ABORT) {
             throw new PolicyViolationException("Offsets " + range.firstOffset() + " to " + range.lastOffset()
                     + " may have had the marker of any of several transactions, so aborted records could become visible."
@@ -95,6 +100,11 @@ final class GapBatches {
         LogProducer producer = open.producer();
         return new TransactionMarker(commit, Math.max(0, producer.coordinatorEpoch()))
                 .batch(nowMs, producer.producerId(), producer.epoch());
+    }
+
+    /** See {@link LogRepairs.Loss#aborted}. */
+    List<LogRepairs.Offsets> abortedWithoutProof() {
+        return abortedWithoutProof;
     }
 
     /** Returns batches for all offsets of the range. */

@@ -13,6 +13,7 @@ import io.millrace.storage.recovery.ProducerLoader;
 import io.millrace.storage.segment.BatchCursor;
 import io.millrace.storage.verification.LogProducer;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +51,8 @@ final class GapTransactions {
                 sequels);
         List<AbortedRecords> aborted =
                 LogReader.abortedTransactions(state.segments(), range.firstOffset(), range.lastOffset() + 1);
-        List<GapBatches.Open> transactions = open.stream()
+        List<GapBatches.Open> transactions = new ArrayList<>();
+        open.stream()
                 .map(producer -> new GapBatches.Open(
                         producer,
                         aborted.stream()
@@ -60,7 +62,14 @@ final class GapTransactions {
                                 .findFirst()
                                 .orElse(-1),
                         sequels.getOrDefault(producer.producerId(), GapBatches.Sequel.NO_MARKER)))
-                .toList();
+                .forEach(transactions::add);
+        // The indexes also know a transaction whose records were all in earlier damage.
+        aborted.stream()
+                .filter(each -> each.firstOffset() < range.firstOffset()
+                        && range.contains(each.lastOffset())
+                        && open.stream().noneMatch(producer -> producer.producerId() == each.producerId()))
+                .forEach(each -> transactions.add(new GapBatches.Open(
+                        producerOf(each, present), each.lastOffset(), GapBatches.Sequel.NO_MARKER)));
         SegmentList segments = state.segments();
         int index = segments.floor(range.segmentBaseOffset());
         var markers = new LostMarkers(
@@ -75,6 +84,13 @@ final class GapTransactions {
                 isIndexReliable,
                 !open.isEmpty() && markers.arePossible(),
                 log.volume().nowMs());
+    }
+
+    private static LogProducer producerOf(AbortedRecords transaction, List<LogProducer> present) {
+        return present.stream()
+                .filter(producer -> producer.producerId() == transaction.producerId())
+                .findFirst()
+                .orElse(new LogProducer(transaction.producerId(), (short) 0, -1, 0, -1, transaction.firstOffset()));
     }
 
     private static void findNextMarkers(

@@ -25,7 +25,7 @@ public record LogRepairer(OpenLogs logs, LogChecks checks, LogCleaner cleaner) i
     }
 
     @Override
-    public CompletableFuture<Outcome> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset) {
+    public CompletableFuture<Loss> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset) {
         return withoutCompaction(partition, run -> run.giveUp(firstOffset, lastOffset));
     }
 
@@ -45,8 +45,8 @@ public record LogRepairer(OpenLogs logs, LogChecks checks, LogCleaner cleaner) i
                 : CompletableFuture.completedFuture(log);
     }
 
-    private CompletableFuture<Outcome> withoutCompaction(
-            TopicIdPartition partition, Function<RepairRun, CompletableFuture<Outcome>> work) {
+    private <T> CompletableFuture<T> withoutCompaction(
+            TopicIdPartition partition, Function<RepairRun, CompletableFuture<T>> work) {
         if (!cleaner.hold(partition)) {
             return CompletableFuture.failedFuture(new ReplicaNotAvailableException(
                     "the log of " + partition.topicPartition() + " is being compacted"));

@@ -5,6 +5,7 @@ import io.millrace.storage.LogChecks;
 import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogDamage;
 import io.millrace.storage.LogRepairs;
+import io.millrace.storage.LogRepairs.Loss;
 import io.millrace.storage.LogRepairs.Outcome;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
@@ -15,7 +16,6 @@ import io.millrace.storage.segment.Segment;
 import io.millrace.system.IoRunnable;
 import io.millrace.system.IoSupplier;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -42,8 +42,6 @@ import org.jspecify.annotations.Nullable;
  * run. Used once; the steps run one after the other on threads of the store.
  */
 final class RepairRun {
-    private static final Outcome NOTHING = new Outcome(List.of(), false);
-
     private final SegmentedLog log;
     private final LogState state;
     private final Volume volume;
@@ -213,30 +211,31 @@ final class RepairRun {
                                 rewrite::accept)));
     }
 
-    CompletableFuture<Outcome> giveUp(long firstOffset, long lastOffset) {
+    CompletableFuture<Loss> giveUp(long firstOffset, long lastOffset) {
         Supplier<List<LogDamage>> chosen = () -> damage().stream()
                 .filter(range -> range.firstOffset() >= firstOffset && range.lastOffset() <= lastOffset)
                 .toList();
         return checkSegmentsOf(chosen.get()).thenCompose(_ -> {
             List<LogDamage> ranges = chosen.get();
+            List<LogRepairs.Offsets> aborted = new ArrayList<>();
             return ranges.isEmpty()
-                    ? CompletableFuture.completedFuture(NOTHING)
+                    ? CompletableFuture.completedFuture(Loss.NONE)
                     : settle(ranges)
-                            .thenCompose(_ -> inOrder(ranges, this::giveUp))
-                            .thenApply(_ -> new Outcome(noLongerDamaged(ranges), false));
+                            .thenCompose(_ -> inOrder(ranges, range -> giveUp(range, aborted)))
+                            .thenApply(_ -> new Loss(noLongerDamaged(ranges), aborted));
         });
     }
 
-    private CompletableFuture<Void> giveUp(LogDamage range) {
+    private CompletableFuture<Void> giveUp(LogDamage range, List<LogRepairs.Offsets> aborted) {
         return log.withWriter(writer -> writer.producers().active())
                 .thenCompose(producers -> rewrite(range.segmentBaseOffset(), null, rewrite -> {
                     run(log, () -> {
-                        ByteBuffer batches =
-                                GapTransactions.gapFor(log, range, producers).batches();
+                        GapBatches gap = GapTransactions.gapFor(log, range, producers);
+                        aborted.addAll(gap.abortedWithoutProof());
                         var origin = new LogCopy.Origin(0, 0, false);
                         rewrite.accept(
                                 range.firstOffset(),
-                                new LogCopy(range.lastOffset() + 1, true, batches, List.of(), -1, -1, origin));
+                                new LogCopy(range.lastOffset() + 1, true, gap.batches(), List.of(), -1, -1, origin));
                     });
                     return CompletableFuture.completedFuture(null);
                 }));

@@ -21,6 +21,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -162,6 +163,51 @@ class LogRepairTest {
         assertThat(replica.bytes()).isEqualTo(intact.bytes());
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, 8", "3, 8", "0, 4", "3, 4", "0, 16"})
+    void replacesABatchWithARaisedOffsetBeforeADamagedHeader(int bit, int damagedByte) throws IOException {
+        List<Replica> pair = List.of(new Replica(1, LogConfig.DEFAULTS), new Replica(2, LogConfig.DEFAULTS));
+        for (Replica each : pair) {
+            IntStream.range(0, 20).forEach(i -> each.append(Batches.batch(1, "first" + i, "second" + i), 1));
+        }
+        Replica damaged = pair.getFirst();
+        Replica.Place raised = damaged.place(4);
+        damaged.sim().disk().flipBit(raised.file(), raised.position() + Long.BYTES - 1, bit);
+        damaged.sim().disk().flipBit(raised.file(), raised.position() + raised.size() + damagedByte, 2);
+
+        assertThat(damaged.repairFrom(pair.getLast()).replaced()).containsExactly(new LogRepairs.Offsets(4, 7));
+        assertThat(damaged.bytes()).isEqualTo(pair.getLast().bytes());
+    }
+
+    @Test
+    void keepsABatchWhoseOffsetTheDamagedOneBeforeItConfirms() throws IOException {
+        Replica.Place lowered = replica.place(15);
+        replica.flip(13);
+        replica.sim().disk().flipBit(lowered.file(), lowered.position() + Long.BYTES - 1, 0);
+
+        assertThat(replica.damage()).containsExactly("13-13", "15-15");
+    }
+
+    @Test
+    void givesUpTheOnlyRecordOfATransactionAndThenItsAbortMarker() throws IOException {
+        List<Replica> pair = List.of(new Replica(1, LogConfig.DEFAULTS), new Replica(2, LogConfig.DEFAULTS));
+        for (Replica each : pair) {
+            each.append(Replica.transactional(7, 0, "aborted", "0"), 1);
+            each.append(Batches.keyed(1, "plain", "1"), 1);
+            each.append(Batches.marker(7, 0, false), 1);
+            each.append(Batches.keyed(1, "plain", "3"), 1);
+            each.flip(0, 2);
+        }
+
+        assertThat(pair.getFirst().giveUp(0, 2).aborted()).isEmpty();
+        pair.getLast().repairFrom(pair.getFirst());
+
+        for (Replica each : pair) {
+            assertThat(each.damage()).isEmpty();
+            assertThat(each.committed()).containsExactly("plain=1", "plain=3");
+        }
+    }
+
     /** After a restart, only the headers or the sequence numbers show that the range had no marker. */
     @ParameterizedTest
     @CsvSource({"false, 1, 0 3", "false, 2, 0 1", "true, 1, 0 3"})
@@ -174,7 +220,7 @@ class LogRepairTest {
         damaged.append(Batches.marker(7, 0, true), 1);
         loadAcrossDamage(damaged, zeroes, first, first + 1);
 
-        damaged.giveUp(first, first + 1);
+        assertThat(damaged.giveUp(first, first + 1).aborted()).isEmpty();
 
         assertThat(String.join(" ", damaged.committed()).replace("k=", "")).isEqualTo(visible);
     }
@@ -190,7 +236,7 @@ class LogRepairTest {
         damaged.append(Batches.marker(7, 0, true), 1);
         loadAcrossDamage(damaged, zeroes, 1, 2);
 
-        damaged.giveUp(1, 2);
+        assertThat(damaged.giveUp(1, 2).aborted()).containsExactly(new LogRepairs.Offsets(0, 0));
 
         assertThat(damaged.committed()).containsExactly("committed=3");
     }

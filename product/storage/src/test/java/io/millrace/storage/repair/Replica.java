@@ -146,9 +146,9 @@ final class Replica {
         return outcome;
     }
 
-    LogRepairs.Outcome giveUp(long first, long last) {
+    LogRepairs.Loss giveUp(long first, long last) {
         damage();
-        LogRepairs.Outcome outcome = await(sim.store().repairs().giveUp(ID, first, last));
+        LogRepairs.Loss outcome = await(sim.store().repairs().giveUp(ID, first, last));
         finish();
         return outcome;
     }

@@ -189,7 +189,8 @@ final class DamagedReplica {
                 return giveUp(offsets, force, rounds - 1);
             }
             if (!force && round.state() != RepairState.NO_INTACT_COPY) {
-                throw refusal(obstacle(round) + ". --force gives up the offsets nevertheless");
+                throw refusal(obstacle(round)
+                        + ". If these copies are gone for good, --force gives up the offsets nevertheless");
             }
             return giveUpEach(asked).thenCompose(givenUp -> end(round).thenApply(_ -> givenUp));
         });

@@ -96,6 +96,11 @@ final class GapTransactions {
     private static void findNextMarkers(
             SegmentedLog log, long from, Set<Long> producers, Map<Long, GapBatches.Sequel> found) throws IOException {
         SegmentList segments = log.state().segments();
+        // The marker of such an abort can be in later damage.
+        Map<Long, Long> nextAborts = LogReader.abortedTransactions(
+                        segments, from, log.end().offset())
+                .stream()
+                .collect(Collectors.toMap(AbortedRecords::producerId, AbortedRecords::lastOffset, Math::min));
         for (int i = segments.floor(from); i < segments.size() && found.size() < producers.size(); i++) {
             try (var batches = IntactBatches.from(
                     log.volume().disk(),
@@ -111,8 +116,9 @@ final class GapTransactions {
                             ? TransactionMarker.read(batch.batch(), 0)
                             : null;
                     if (marker != null) {
-                        found.putIfAbsent(
-                                producerId, marker.commit() ? GapBatches.Sequel.COMMIT : GapBatches.Sequel.ABORT);
+                        boolean commits = marker.commit()
+                                && batch.baseOffset() < nextAborts.getOrDefault(producerId, Long.MAX_VALUE);
+                        found.putIfAbsent(producerId, commits ? GapBatches.Sequel.COMMIT : GapBatches.Sequel.ABORT);
                     }
                 }
             }

@@ -21,8 +21,11 @@ record LostMarkers(Disk disk, Segment segment, long endOffset, LogDamage range) 
             new TransactionMarker(false, 0).batch(0, 0, (short) 0).remaining();
 
     boolean arePossible() throws IOException {
-        if (range.cause() != LogDamage.Cause.MISSING && range.firstOffset() == range.lastOffset()) {
-            return range.endPosition() - range.position() == MARKER_BYTES;
+        int bytes = range.endPosition() - range.position();
+        // A repair leaves the size of a header for the part of a range whose size it does not know.
+        boolean hasSize = range.cause() != LogDamage.Cause.MISSING && bytes > RecordBatchFormat.HEADER_SIZE;
+        if (hasSize && range.firstOffset() == range.lastOffset()) {
+            return bytes == MARKER_BYTES;
         }
         return !hasOnlyHeadersOfOtherSizes() && !isFilledByOneProducer();
     }

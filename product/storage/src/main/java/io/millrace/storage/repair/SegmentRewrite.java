@@ -114,7 +114,9 @@ final class SegmentRewrite {
         LogDamage next = damage.reaching(offset);
         boolean isDamaged = next != null && next.firstOffset() <= last;
         if (isDamaged && !fits) {
-            throw new CorruptRecordException("the copied batch at offset " + offset + " overlaps an intact one");
+            throw new CorruptRecordException("the copied batch at offset " + offset
+                    + " overlaps one here, whose offset may be damaged. If another replica is intact, stop this broker, move the directory "
+                    + log.state().path() + " out of its log directory, and start it again");
         }
         boolean isTaken = isDamaged || (fits && takesSource(offset, isPaired, batch));
         if (isTaken && !isAborted(batch, 0, droppable)) {

@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
@@ -206,6 +207,56 @@ class LogRepairTest {
             assertThat(each.damage()).isEmpty();
             assertThat(each.committed()).containsExactly("plain=1", "plain=3");
         }
+    }
+
+    /** c and a are records of a committed and an aborted transaction, C and A their markers, and n is a plain record. */
+    private static Replica written(String batches) throws IOException {
+        Replica written = new Replica(1, LogConfig.DEFAULTS);
+        int sequence = 0;
+        for (int offset = 0; offset < batches.length(); offset++) {
+            char kind = batches.charAt(offset);
+            written.append(
+                    switch (kind) {
+                        case 'c', 'a' -> Replica.transactional(7, sequence++, "k", String.valueOf(offset));
+                        case 'C', 'A' -> Batches.marker(7, 0, kind == 'C');
+                        default -> Batches.keyed(1, "k", String.valueOf(offset));
+                    },
+                    1);
+        }
+        return written;
+    }
+
+    /** The follower derives its transaction index from the batches alone. */
+    @ParameterizedTest
+    @ValueSource(strings = {"cCaAcCn", "aAcCaAn", "ccCnaaAn", "cCcCaAn"})
+    void givingUpAnyBatchesKeepsTheResultsOfAllTransactions(String batches) throws IOException {
+        for (int subset = 1; subset < 1 << (batches.length() - 1); subset++) {
+            BitSet lost = BitSet.valueOf(new long[] {subset});
+            Replica damaged = written(batches);
+            damaged.flip(lost.stream().asLongStream().toArray());
+
+            damaged.giveUp(0, batches.length());
+
+            assertThat(followerOf(damaged).committed())
+                    .as("without %s", lost)
+                    .isEqualTo(IntStream.range(0, batches.length())
+                            .filter(offset -> !lost.get(offset) && "cn".indexOf(batches.charAt(offset)) >= 0)
+                            .mapToObj(offset -> "k=" + offset)
+                            .toList());
+        }
+    }
+
+    @Test
+    void givingUpWritesACommitMarkerThatAPartialRepairHasLeft() throws IOException {
+        Replica damaged = written("cCnaAn");
+        Replica source = written("cCnaAn");
+        damaged.flip(1, 2);
+        source.flip(1);
+        damaged.repairFrom(source);
+
+        damaged.giveUp(1, 1);
+
+        assertThat(followerOf(damaged).committed()).containsExactly("k=0", "k=2", "k=5");
     }
 
     /** After a restart, only the headers or the sequence numbers show that the range had no marker. */

@@ -77,12 +77,12 @@ final class GapBatches {
         }
     }
 
+    /** Without a free offset, the producer's next abort marker ends this transaction too. */
     private void abort(Open open, long nowMs) {
+        abortedWithoutProof.add(new LogRepairs.Offsets(open.producer().transactionStart(), range.firstOffset() - 1));
         OptionalLong offset = freeOffset();
         if (offset.isPresent()) {
             markers.put(offset.getAsLong(), marker(open, false, nowMs));
-            abortedWithoutProof.add(
-                    new LogRepairs.Offsets(open.producer().transactionStart(), range.firstOffset() - 1));
         } else if (open.sequel() != Sequel.ABORT) {
             throw new PolicyViolationException("Offsets " + range.firstOffset() + " to " + range.lastOffset()
                     + " may have had the marker of any of several transactions, so aborted records could become visible."

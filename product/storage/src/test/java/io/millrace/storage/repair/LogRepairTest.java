@@ -292,6 +292,21 @@ class LogRepairTest {
         assertThat(damaged.committed()).containsExactly("committed=3");
     }
 
+    @Test
+    void givingUpNamesATransactionThatALaterAbortNowEnds() throws IOException {
+        Replica damaged = new Replica(3, LogConfig.DEFAULTS);
+        damaged.append(Replica.transactional(7, 0, "committed", "0"), 1);
+        damaged.append(Replica.transactional(8, 0, "aborted", "1"), 1);
+        damaged.append(Batches.marker(7, 0, true), 1);
+        damaged.append(Replica.transactional(7, 1, "aborted", "3"), 1);
+        damaged.append(Batches.marker(8, 0, false), 1);
+        damaged.append(Batches.marker(7, 0, false), 1);
+        loadAcrossDamage(damaged, false, 2);
+
+        assertThat(damaged.giveUp(2, 2).aborted())
+                .containsExactlyInAnyOrder(new LogRepairs.Offsets(0, 1), new LogRepairs.Offsets(1, 1));
+    }
+
     private static void loadAcrossDamage(Replica replica, boolean zeroes, long... offsets) throws IOException {
         replica.checkpoint(); // behind it, zeros are an interrupted write
         Path segment = replica.place(0).file();

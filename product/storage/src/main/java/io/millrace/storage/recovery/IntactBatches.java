@@ -25,7 +25,8 @@ public final class IntactBatches implements Closeable {
     IntactBatches(Disk disk, Segment segment, SegmentBounds bounds, int position, long nextOffset) throws IOException {
         this.segment = segment;
         this.file = BlockReader.cached(disk.openToRead(segment.log().path()));
-        this.scan = new DamageScan(file, bounds, position, nextOffset, batch -> isKnownDamage(segment, batch));
+        this.scan = new DamageScan(
+                file, bounds, position, nextOffset, batch -> segment.damage().hasPosition(batch.position()));
     }
 
     /**
@@ -73,16 +74,11 @@ public final class IntactBatches implements Closeable {
     /** Moves to the next batch. Must not be called again after it has returned false. */
     public boolean next() throws IOException {
         while (scan.next()) {
-            if (!isKnownDamage(segment, batch())) {
+            if (!segment.damage().hasPosition(batch().position())) {
                 return true;
             }
         }
         return false;
-    }
-
-    private static boolean isKnownDamage(Segment segment, BatchCursor batch) {
-        LogDamage known = segment.damage().behind(batch.position());
-        return known != null && known.position() <= batch.position();
     }
 
     public BatchCursor batch() {

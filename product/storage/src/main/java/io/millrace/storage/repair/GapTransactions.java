@@ -95,6 +95,9 @@ final class GapTransactions {
 
     private static void findNextMarkers(
             SegmentedLog log, long from, Set<Long> producers, Map<Long, GapBatches.Sequel> found) throws IOException {
+        if (found.size() == producers.size()) {
+            return;
+        }
         SegmentList segments = log.state().segments();
         // The marker of such an abort can be in later damage.
         Map<Long, Long> nextAborts = LogReader.abortedTransactions(

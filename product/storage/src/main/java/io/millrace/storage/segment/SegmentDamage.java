@@ -37,7 +37,7 @@ public record SegmentDamage(List<LogDamage> ranges) {
         return null;
     }
 
-    boolean hasPosition(int position) {
+    public boolean hasPosition(int position) {
         LogDamage next = behind(position);
         return next != null && next.position() <= position;
     }

@@ -154,11 +154,7 @@ class GiveUpTest {
     @CsvSource({"false, 1, 0 3", "false, 2, 0 1", "true, 1, 0 3"})
     void givingUpRecordsOfACommittedTransactionKeepsTheOthers(boolean zeroes, int first, String visible)
             throws IOException {
-        Replica damaged = new Replica(3, LogConfig.DEFAULTS);
-        for (int i = 0; i < 4; i++) {
-            damaged.append(Replica.transactional(7, i, "k", String.valueOf(i)), 1);
-        }
-        damaged.append(Batches.marker(7, 0, true), 1);
+        Replica damaged = written("ccccC");
         loadAcrossDamage(damaged, zeroes, first, first + 1);
 
         assertThat(damaged.giveUp(first, first + 1).aborted()).isEmpty();

@@ -22,6 +22,16 @@ public record LogConfig(
         TimestampType timestampType,
         Tiering tiering) {
 
+    /** The age at which segments leave this broker's disk: the local retention of a tiered log. -1 means no limit. */
+    public long retentionMsOnDisk() {
+        return tiering.enabled() ? tiering.localRetentionMs() : cleanup.deletes ? retentionMs : -1;
+    }
+
+    /** As {@link #retentionMsOnDisk}, for the size of the log. */
+    public long retentionBytesOnDisk() {
+        return tiering.enabled() ? tiering.localRetentionBytes() : cleanup.deletes ? retentionBytes : -1;
+    }
+
     public LogConfig with(Tiering changed) {
         return with(cleanup, changed);
     }
@@ -89,6 +99,11 @@ public record LogConfig(
 
         public Cleanup(boolean deletes, boolean compacts, Compaction compaction) {
             this(deletes, compacts, compaction, Long.MAX_VALUE);
+        }
+
+        /** The time within which a record has to be compacted. {@code Long.MAX_VALUE} if there is none. */
+        public long compactionLagMsMax() {
+            return compacts ? compaction.maxLagMs() : Long.MAX_VALUE;
         }
 
         public Cleanup with(Compaction changed) {

@@ -69,6 +69,29 @@ public final class TestConfigs {
                 Tiering.OFF);
     }
 
+    public static LogConfig cleanup(Cleanup cleanup) {
+        return cleanup(cleanup, -1, -1);
+    }
+
+    /** Returns the default segments with this retention. */
+    public static LogConfig cleanup(Cleanup cleanup, long retentionMs, long retentionBytes) {
+        LogConfig defaults = LogConfig.DEFAULTS;
+        return new LogConfig(
+                defaults.durability(),
+                cleanup,
+                defaults.segmentBytes(),
+                defaults.segmentMs(),
+                0,
+                defaults.segmentIndexBytes(),
+                defaults.indexIntervalBytes(),
+                retentionMs,
+                retentionBytes,
+                0,
+                defaults.maxMessageBytes(),
+                defaults.timestampType(),
+                Tiering.OFF);
+    }
+
     public static LogConfig memory() {
         return memory(1 << 30);
     }

@@ -4,6 +4,7 @@ import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.LogAppend.Origin;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogPosition;
+import io.millrace.storage.SegmentLimits;
 import io.millrace.storage.budget.SegmentBudget;
 import io.millrace.storage.disk.Preallocator;
 import io.millrace.storage.flush.LogFlush;
@@ -227,7 +228,7 @@ final class ActiveSegment {
     }
 
     private static boolean hasNoRoom(SegmentWriter segment, AppendTask task, LogConfig config) throws IOException {
-        return segment.position() > config.segmentBytes() - task.sizeInBytes()
+        return segment.position() > SegmentLimits.bytes(config) - task.sizeInBytes()
                 || segment.isIndexFull(config.segmentIndexBytes());
     }
 
@@ -243,17 +244,14 @@ final class ActiveSegment {
     }
 
     /**
-     * Returns the age at which a segment is full: segment.ms less a part of segment.jitter.ms, so that logs that were created
-     * together do not roll together. The active segment cannot be compacted, so max.compaction.lag.ms is a limit too.
+     * Returns the age at which a segment is full: its {@link SegmentLimits#ageMs} less a part of segment.jitter.ms, so that logs that
+     * were created together do not roll together.
      *
      * @param stableHash a number that differs between segments
      */
     static long rollMs(LogConfig config, long stableHash) {
-        LogConfig.Cleanup cleanup = config.cleanup();
-        long longest = cleanup.compacts()
-                ? Math.min(config.segmentMs(), cleanup.compaction().maxLagMs())
-                : config.segmentMs();
-        long jitter = Math.min(config.segmentJitterMs(), config.segmentMs());
+        long longest = SegmentLimits.ageMs(config);
+        long jitter = Math.min(config.segmentJitterMs(), longest);
         return jitter <= 0 ? longest : longest - Long.remainderUnsigned(stableHash, jitter);
     }
 }

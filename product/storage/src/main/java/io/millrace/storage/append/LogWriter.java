@@ -285,7 +285,7 @@ public final class LogWriter {
     }
 
     /**
-     * Moves the log's start, and deletes the segments before it.
+     * Moves the log's start, and deletes the segments before it. Ends the active segment if the start lies in it.
      *
      * @param deletableEnd the log's end if retention found that everything before it can be deleted, which needs a new segment;
      *     else -1
@@ -299,9 +299,7 @@ public final class LogWriter {
             return;
         }
         SegmentWriter last = active.writer();
-        boolean deletesActive =
-                deletableEnd == appends.nextOffset() || (offset == appends.nextOffset() && volume.gainsFromRoll());
-        if (deletesActive && last != null && !last.isEmpty()) {
+        if (last != null && !last.isEmpty() && (deletableEnd == appends.nextOffset() || purgesActive(last, offset))) {
             roll(appends.nextOffset());
         }
         List<Segment> deleted = List.of();
@@ -310,6 +308,11 @@ public final class LogWriter {
             deleted = dropSegmentsBefore(offset);
         }
         directory.maintenance().put(new MaintenanceTask.AdvanceStart(state, deleted, done));
+    }
+
+    /** Whether the active segment has deleted records, and can end. Their bytes would otherwise stay until the segment is full. */
+    private boolean purgesActive(SegmentWriter last, long offset) throws IOException {
+        return offset > last.segment().baseOffset() && volume.hasSpaceForRoll();
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.millrace.storage.append;
 
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.SegmentLimits;
 import io.millrace.storage.journal.JournalFile;
 
 /** Decides when the file of a log is extended, and how far. Used by the thread that holds the log's writer role. */
@@ -55,8 +56,9 @@ final class PreallocationPolicy {
         lastAhead = ahead;
         long end = space.writtenEnd + ahead;
         // Each allocation may wait for the disk, so a small rest of the segment does not get one of its own.
-        boolean takesRest = end + ahead / 4 >= config.segmentBytes();
-        return Math.max(0, (takesRest ? config.segmentBytes() : end) - space.tailEnd);
+        int segmentBytes = SegmentLimits.bytes(config);
+        boolean takesRest = end + ahead / 4 >= segmentBytes;
+        return Math.max(0, (takesRest ? segmentBytes : end) - space.tailEnd);
     }
 
     /**

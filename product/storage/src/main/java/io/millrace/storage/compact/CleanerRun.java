@@ -3,6 +3,7 @@ package io.millrace.storage.compact;
 import io.millrace.storage.AbortedRecords;
 import io.millrace.storage.CleanerConfig;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.SegmentLimits;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.maintenance.ProducerSnapshots;
@@ -186,7 +187,7 @@ final class CleanerRun {
         LogConfig logConfig = log.config();
         int at = 0;
         for (int length : SegmentGroups.lengths(
-                sizes, new SegmentGroups.Limits(logConfig.segmentBytes(), logConfig.segmentIndexBytes()))) {
+                sizes, new SegmentGroups.Limits(SegmentLimits.bytes(logConfig), logConfig.segmentIndexBytes()))) {
             groups.add(segments.all().subList(at, at + length));
             at += length;
         }

@@ -2,6 +2,7 @@ package io.millrace.storage.flush;
 
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogPosition;
+import io.millrace.storage.SegmentLimits;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.journal.JournalEntry;
@@ -77,8 +78,7 @@ public final class LogFlush {
     boolean suitsBackground() {
         return !isAwaited()
                 && state.durable().offset() > covered.offset() // else the appends are from a time at durability=disk
-                && unflushedBytes()
-                        >= Math.min(BACKGROUND_BYTES_MIN, state.config().segmentBytes() / 2);
+                && unflushedBytes() >= Math.min(BACKGROUND_BYTES_MIN, SegmentLimits.bytes(state.config()) / 2);
     }
 
     Iterable<SegmentWriter> writers() {

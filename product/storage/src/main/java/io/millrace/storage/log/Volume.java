@@ -351,9 +351,9 @@ public final class Volume {
         return isOutOfSpace() && reachesMetadataReserve(remainingSpace.get() + metadataReserveBytes() / 4);
     }
 
-    /** Whether space is short, but suffices for a new segment, so that an active one without records can be deleted. */
-    public boolean gainsFromRoll() throws IOException {
-        return isShortOfSpace() && disk.usableBytes(path) >= ROLL_BYTES;
+    /** Whether the space suffices for a new segment, so that an active one without records can be deleted. */
+    public boolean hasSpaceForRoll() throws IOException {
+        return !isShortOfSpace() || disk.usableBytes(path) >= ROLL_BYTES;
     }
 
     private boolean reachesMetadataReserve(long aboveReserve) {

@@ -48,12 +48,13 @@ final class ClosedLog {
     }
 
     private long retentionDueMs() throws IOException {
-        RetentionRules.Limits limits = RetentionRules.Limits.of(config);
+        long bytesMax = config.retentionBytesOnDisk();
+        long ageMsMax = config.retentionMsOnDisk();
         boolean hasDeletedRecords = config.tiering().remote().startOffset() > segmentBytes.firstKey();
-        if (hasDeletedRecords || (limits.bytes() >= 0 && size > limits.bytes())) {
+        if (hasDeletedRecords || (bytesMax >= 0 && size > bytesMax)) {
             return NOW_MS;
         }
-        return limits.ms() < 0 ? NEVER_MS : expirationMs(segmentBytes.firstKey(), limits.ms());
+        return ageMsMax < 0 ? NEVER_MS : expirationMs(segmentBytes.firstKey(), ageMsMax);
     }
 
     private long expirationMs(long base, long retentionMs) throws IOException {
@@ -65,9 +66,13 @@ final class ClosedLog {
         return RetentionRules.expirationMs(latest, retentionMs);
     }
 
-    /** An estimate: the last segment is never compacted, and the cleaner decides after the log is opened. */
+    /** An estimate: the cleaner decides after the log is opened. */
     private long compactionDueMs(long cleanedTo) {
         long last = segmentBytes.lastKey();
+        if (config.cleanup().compactionLagMsMax() < Long.MAX_VALUE
+                && segmentBytes.lastEntry().getValue() > 0) {
+            return NOW_MS; // the open log ends its last segment in time
+        }
         if (!config.cleanup().compacts() || cleanedTo >= last) {
             return NEVER_MS;
         }

@@ -47,10 +47,14 @@ final class Retention {
         long start = state.localStartOffset();
         SegmentList segments = state.segments();
         List<RetentionRules.SegmentAge> ages = new ArrayList<>();
+        long rollDueMs = CheckSchedule.NEVER_MS;
         for (int i = 0; i < segments.size(); i++) {
             long endOffset = segments.endOf(i, state.end().offset());
             try {
                 ages.add(age(log, segments.get(i), endOffset));
+                if (i == segments.size() - 1) {
+                    rollDueMs = rollDueMs(log, config, segments.get(i));
+                }
             } catch (NoSuchFileException e) {
                 nextCheck.accept(CheckSchedule.NOW_MS); // a segment was deleted meanwhile
                 return CompletableFuture.completedFuture(null);
@@ -62,20 +66,37 @@ final class Retention {
                         new KafkaStorageException("cannot read the age of a segment: " + e.getMessage(), e));
             }
         }
-        nextCheck.accept(RetentionRules.nextCheckMs(ages, config));
+        nextCheck.accept(Math.min(RetentionRules.nextCheckMs(ages, config), rollDueMs));
         if (config.tiering().enabled()) {
             return Eviction.apply(log, config, segments, ages, mayRoll, guard);
         }
         long newStart =
                 RetentionRules.newStart(ages, config, start, limit, log.volume().expiryMs());
         if (newStart == start) {
-            return CompletableFuture.completedFuture(null);
+            return rollDueMs > log.volume().nowMs()
+                    ? CompletableFuture.completedFuture(null)
+                    : log.runWithWriter(
+                            writer -> writer.rollBehind(segments.last().baseOffset()));
         }
         LOG.info(
                 "Deleting the records of {} before offset {}, which are past their retention",
                 state.partition(),
                 newStart);
         return log.advanceStart(newStart, newStart);
+    }
+
+    /** Returns when the active segment has to end for max.compaction.lag.ms. Without appends, nothing else would end it. */
+    private static long rollDueMs(SegmentedLog log, LogConfig config, Segment active) throws IOException {
+        long lagMsMax = config.cleanup().compactionLagMsMax();
+        if (lagMsMax == Long.MAX_VALUE || active.sizeInBytes() == 0) {
+            return CheckSchedule.NEVER_MS;
+        }
+        long firstMs = active.firstTimestampMs();
+        return RetentionRules.expirationMs(
+                firstMs >= 0
+                        ? firstMs
+                        : log.volume().disk().lastModifiedMs(active.log().path()),
+                lagMsMax);
     }
 
     private static RetentionRules.SegmentAge age(SegmentedLog log, Segment segment, long endOffset) throws IOException {

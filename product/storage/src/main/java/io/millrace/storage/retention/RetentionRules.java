@@ -1,26 +1,12 @@
 package io.millrace.storage.retention;
 
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.Tiering;
 import io.millrace.system.CheckSchedule;
 import java.util.List;
 
 /** Decides which of a log's oldest segments are deleted or evicted, as Kafka does. */
 final class RetentionRules {
     private RetentionRules() {}
-
-    /** The retention of the segments on this broker: the local one for a tiered log. -1 means no limit. */
-    record Limits(long ms, long bytes) {
-        static Limits of(LogConfig config) {
-            Tiering tiering = config.tiering();
-            if (tiering.enabled()) {
-                return new Limits(tiering.localRetentionMs(), tiering.localRetentionBytes());
-            }
-            return config.cleanup().deletes()
-                    ? new Limits(config.retentionMs(), config.retentionBytes())
-                    : new Limits(-1, -1);
-        }
-    }
 
     /**
      * A segment with its age.
@@ -37,7 +23,6 @@ final class RetentionRules {
      * @param limit nothing at or behind this offset is deleted
      */
     static long newStart(List<SegmentAge> segments, LogConfig config, long start, long limit, long nowMs) {
-        Limits limits = Limits.of(config);
         // Eviction loses no record.
         long cleanupLimit =
                 config.tiering().enabled() ? Long.MAX_VALUE : config.cleanup().limitOffset();
@@ -45,8 +30,8 @@ final class RetentionRules {
                         .filter(segment -> segment.endOffset() <= cleanupLimit)
                         .mapToLong(SegmentAge::sizeInBytes)
                         .sum()
-                - limits.bytes();
-        boolean bySize = limits.bytes() >= 0;
+                - config.retentionBytesOnDisk();
+        boolean bySize = config.retentionBytesOnDisk() >= 0;
         long newStart = start;
         int seen = 0;
         for (SegmentAge segment : segments) {
@@ -68,19 +53,20 @@ final class RetentionRules {
      * one when that expires.
      */
     static long nextCheckMs(List<SegmentAge> segments, LogConfig config) {
-        Limits limits = Limits.of(config);
         long bytes = segments.stream().mapToLong(SegmentAge::sizeInBytes).sum();
         if (bytes == 0) {
             return CheckSchedule.NEVER_MS;
         }
         SegmentAge oldest = segments.getFirst();
-        if (limits.bytes() >= 0 && bytes - oldest.sizeInBytes() >= limits.bytes()) {
+        if (config.retentionBytesOnDisk() >= 0 && bytes - oldest.sizeInBytes() >= config.retentionBytesOnDisk()) {
             return CheckSchedule.NOW_MS;
         }
         long latestMs = config.tiering().enabled()
                 ? Math.min(oldest.latestMs(), segments.getLast().latestMs())
                 : oldest.latestMs();
-        return limits.ms() < 0 ? CheckSchedule.NEVER_MS : expirationMs(latestMs, limits.ms());
+        return config.retentionMsOnDisk() < 0
+                ? CheckSchedule.NEVER_MS
+                : expirationMs(latestMs, config.retentionMsOnDisk());
     }
 
     /** Returns the first time at which a segment with this largest timestamp {@link #isTooOld}. */
@@ -91,7 +77,7 @@ final class RetentionRules {
 
     /** Whether a segment with this largest timestamp is past its retention on this broker. */
     static boolean isTooOld(long latestMs, LogConfig config, long nowMs) {
-        long limitMs = Limits.of(config).ms();
+        long limitMs = config.retentionMsOnDisk();
         return limitMs >= 0 && nowMs - latestMs > limitMs;
     }
 

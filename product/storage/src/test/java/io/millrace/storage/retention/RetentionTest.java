@@ -34,6 +34,8 @@ import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 class RetentionTest {
@@ -73,8 +75,12 @@ class RetentionTest {
     }
 
     private void append(PartitionLog log, long timestampMs) {
+        append(log, timestampMs, 200);
+    }
+
+    private void append(PartitionLog log, long timestampMs, int bytes) {
         log.append(LogAppend.of(
-                Batches.sized(timestampMs, 200),
+                Batches.sized(timestampMs, bytes),
                 0,
                 LogAppend.Origin.CLIENT,
                 outcome -> assertThat(outcome).isInstanceOf(AppendOutcome.Appended.class)));
@@ -99,6 +105,66 @@ class RetentionTest {
 
         assertThat(log.logStartOffset()).isEqualTo(2);
         assertThat(log.end().offset()).isEqualTo(5);
+    }
+
+    @Test
+    void staysNearRetentionBytesWithTheDefaultSegmentSize() throws Exception {
+        LogConfig config = TestConfigs.retention(LogConfig.DEFAULTS.segmentBytes(), -1, 2 << 20);
+        DiskLogStore store = open(config);
+        PartitionLog log = store.open(TestStore.EVENTS, config).join();
+        for (int i = 0; i < 80; i++) {
+            append(log, nowMs, 100_000);
+        }
+
+        applyRetention(store);
+
+        assertThat(log.sizeInBytes()).isBetween(2L << 20, 3L << 20);
+    }
+
+    @Test
+    void endsTheActiveSegmentAtAPurge() throws Exception {
+        PartitionLog log = open(configured).open(TestStore.EVENTS, configured).join();
+        append(log, nowMs);
+        append(log, nowMs);
+
+        var _ = log.advanceStart(2);
+        workers.drain(random);
+
+        assertThat(log.sizeInBytes()).isZero();
+        assertThat(log.end().offset()).isEqualTo(2);
+    }
+
+    /** Kafka Streams purges its repartition topics all the time, a little behind their ends. */
+    @Test
+    void keepsFewSegmentsOfALogThatIsPurgedAfterEachAppend() throws Exception {
+        PartitionLog log = open(configured).open(TestStore.EVENTS, configured).join();
+        for (int i = 0; i < 100; i++) {
+            append(log, nowMs);
+            var _ = log.advanceStart(Math.max(0, i - 10));
+            workers.drain(random);
+        }
+
+        assertThat(log.logStartOffset()).isEqualTo(89);
+        assertThat(log.segmentsFrom(0)).hasSizeLessThanOrEqualTo(3);
+        assertThat(log.sizeInBytes()).isLessThan(30L * Batches.sized(0, 200).remaining());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void endsTheActiveSegmentOfAnIdleLogForItsCompactionLag(boolean restarts) throws Exception {
+        var lag = new LogConfig.Compaction(0, 5_000, 0.5, 0);
+        LogConfig config = TestConfigs.cleanup(Cleanup.COMPACT.with(lag));
+        DiskLogStore store = open(config);
+        append(store.open(TestStore.EVENTS, config).join(), nowMs);
+        store = restarts ? reopen(store, config) : store;
+        applyRetention(store);
+        Path next = DATA.resolve("topics/events-0/00000000000000000001.log");
+        assertThat(disk.exists(next)).isFalse();
+
+        nowMs += 5_001;
+        applyRetention(store);
+
+        assertThat(disk.exists(next)).isTrue();
     }
 
     /** With so many logs, only the first and the seventh sweep look at all. */

@@ -292,7 +292,7 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
     /** Whether a follower is outside the in-sync set, and would be added. A demoted one is added only where it is needed. */
     public boolean mayJoin(Partition partition, int brokerId) {
         return !partition.leaderAndEpoch().image().inSync().contains(brokerId)
-                && !(demoted.contains(brokerId) && partition.hasEnoughInSync());
+                && !(demoted.contains(brokerId) && partition.hasEnoughInSyncForDemotion());
     }
 
     private void checkInSync(Partition partition, long nowNanos) {

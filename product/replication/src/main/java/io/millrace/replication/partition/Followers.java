@@ -47,6 +47,11 @@ final class Followers {
         return image.inSync().size() >= Math.min(required, image.replicas().size());
     }
 
+    /** The in-sync replicas that a demotion leaves. A slow second copy is better than a record that only one disk has. */
+    static int inSyncBesideDemoted(PartitionImage image, int minInSyncReplicas) {
+        return Math.max(2, MinInSyncDefault.resolve(minInSyncReplicas, image));
+    }
+
     int leaderEpoch() {
         return image.leaderEpoch();
     }
@@ -246,12 +251,12 @@ final class Followers {
         return image.recovery().recovering() || !isInSyncSet(next) ? next : null;
     }
 
-    /** A replica is needed for min.insync.replicas, and for a copy in a second rack. */
+    /** A replica is needed for min.insync.replicas, for a second copy, and for a copy in a second rack. */
     private List<InSyncReplica> withoutIfSpare(
             List<InSyncReplica> inSync, int demoted, int minInSyncReplicas, Map<Integer, BrokerRegistration> brokers) {
         List<InSyncReplica> rest = new ArrayList<>(inSync);
         rest.removeIf(replica -> replica.brokerId() == demoted);
-        boolean isSpare = rest.size() >= MinInSyncDefault.resolve(minInSyncReplicas, image)
+        boolean isSpare = rest.size() >= inSyncBesideDemoted(image, minInSyncReplicas)
                 && (spansRacks(rest, brokers) || !spansRacks(inSync, brokers));
         return isSpare ? rest : inSync;
     }

@@ -431,9 +431,11 @@ public final class Partition {
         return shell.query(machine -> machine.isAwaiting(brokerId, leaderEpoch, endOffset));
     }
 
-    /** Whether acks=all is possible. */
-    public boolean hasEnoughInSync() {
-        return Followers.hasEnoughInSync(leaderAndEpoch().image(), settings().minInSyncReplicas());
+    /** Whether the in-sync replicas suffice without a demoted follower that is not among them. */
+    public boolean hasEnoughInSyncForDemotion() {
+        PartitionImage image = leaderAndEpoch().image();
+        return image.inSync().size()
+                >= Followers.inSyncBesideDemoted(image, settings().minInSyncReplicas());
     }
 
     /** Whether this broker leads, and a follower has fetched in this leader epoch. */

@@ -20,8 +20,12 @@ public interface LogRepairs {
      */
     CompletableFuture<Outcome> repair(TopicIdPartition partition, Source source, boolean mayMerge);
 
-    /** Replaces the damaged ranges that lie within these offsets by batches without records. */
-    CompletableFuture<Loss> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset);
+    /**
+     * Replaces the damaged ranges that lie within these offsets by batches without records.
+     *
+     * @param mayAbort whether to abort a transaction whose marker may be lost. Otherwise such a range is refused, and stays damaged
+     */
+    CompletableFuture<Loss> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset, boolean mayAbort);
 
     /** Rebuilds producers and transactions if they were loaded across damage. To be called when a log has no damage any more. */
     CompletableFuture<Void> finish(TopicIdPartition partition);

@@ -7,6 +7,7 @@ import io.millrace.broker.operation.Place;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.replication.Replication;
 import io.millrace.replication.partition.Partition;
+import io.millrace.replication.repair.LossConsent;
 import io.millrace.storage.LogRepairs;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,8 +25,15 @@ public record GiveUpOperation(Replication replication)
     public static final OperationType<Request, Result> TYPE =
             OperationType.json("GiveUpOffsets", Request.class, Result.class);
 
-    /** @param force also if a replica that may be intact does not answer */
-    public record Request(int broker, String topic, int partition, long firstOffset, long lastOffset, boolean force) {
+    /** The last two fields are those of a {@link LossConsent}. */
+    public record Request(
+            int broker,
+            String topic,
+            int partition,
+            long firstOffset,
+            long lastOffset,
+            boolean force,
+            boolean abortTransactions) {
         LogRepairs.Offsets offsets() {
             return new LogRepairs.Offsets(firstOffset, lastOffset);
         }
@@ -72,7 +80,7 @@ public record GiveUpOperation(Replication replication)
         }
         return replication
                 .repairs()
-                .giveUp(replica, request.offsets(), request.force())
+                .giveUp(replica, request.offsets(), new LossConsent(request.force(), request.abortTransactions()))
                 .thenApply(loss -> {
                     List<LogRepairs.Offsets> ranges = loss.replaced();
                     if (ranges.isEmpty()) {

@@ -38,8 +38,8 @@ import picocli.CommandLine.Parameters;
         header = "Give up damaged records of which no replica has a copy.",
         description = """
             The records at the damaged offsets are gone for good, and
-            consumers and followers continue behind them. No other record is deleted,
-            but a transaction is aborted if its marker may be lost and its result is unknown.
+            consumers and followers continue behind them. No other record is deleted.
+            In a compacted topic, a key whose latest record is lost has its previous value again.
             Each broker first asks the other replicas once more, and refuses while one that
             may be intact does not answer.\
             """,
@@ -64,6 +64,12 @@ final class TopicGiveUpCommand extends AdminCommand {
             description =
                     "Also if a replica that may be intact does not answer. If it returns, it keeps its records at these offsets.")
     boolean force;
+
+    @Option(
+            names = "--abort-transactions",
+            description =
+                    "Also if a transaction's marker may be lost and its result is unknown. Consumers with read_committed then no longer get its records.")
+    boolean abortTransactions;
 
     /** The offsets that replicas have given up, by partition. A later replica copies the gaps there, and no records. */
     private final Map<Integer, List<LogRepairs.Offsets>> lost = new HashMap<>();
@@ -162,8 +168,8 @@ final class TopicGiveUpCommand extends AdminCommand {
 
     private List<RangePart> giveUp(Admin admin, DamageRow row) {
         var whole = new LogRepairs.Offsets(row.firstOffset(), row.lastOffset());
-        var request =
-                new GiveUpOperation.Request(row.broker(), topic, row.partition(), whole.first(), whole.last(), force);
+        var request = new GiveUpOperation.Request(
+                row.broker(), topic, row.partition(), whole.first(), whole.last(), force, abortTransactions);
         List<LogRepairs.Offsets> givenUp;
         try {
             GiveUpOperation.Result result = operations(admin).call(GiveUpOperation.TYPE, request);

@@ -149,18 +149,15 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
         }
     }
 
-    /**
-     * Gives up the damage of this replica that lies within some offsets, if a last attempt does not repair it.
-     *
-     * @param force whether to do so although a replica that may be intact does not answer
-     */
-    public CompletableFuture<LogRepairs.Loss> giveUp(Partition partition, LogRepairs.Offsets offsets, boolean force) {
+    /** Gives up the damage of this replica that lies within some offsets, if a last attempt does not repair it. */
+    public CompletableFuture<LogRepairs.Loss> giveUp(
+            Partition partition, LogRepairs.Offsets offsets, LossConsent consent) {
         Optional<LogRepairs.Offsets> awaited = partition.awaitedOffsets();
         PartitionLog log = partition.logIfOpen();
         if (awaited.isEmpty() || log == null) {
-            return inTurn(() -> repairOf(partition, false).giveUp(offsets, force));
+            return inTurn(() -> repairOf(partition, false).giveUp(offsets, consent));
         }
-        if (!force) {
+        if (!consent.force()) {
             throw new PolicyViolationException("Nothing of " + partition.id().topicPartition()
                     + " was given up: the brokers " + partition.awaitedBrokers()
                     + " may have the offsets. Start them. --force gives up the offsets nevertheless.");
@@ -168,7 +165,7 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
         // The log has to know the offsets that only a follower has shown. Otherwise it would assign them again.
         return log.raiseLostEnd(awaited.get().last() + 1)
                 .thenCompose(_ -> partition.forceComparison())
-                .thenCompose(_ -> giveUp(partition, offsets, true));
+                .thenCompose(_ -> giveUp(partition, offsets, consent));
     }
 
     /** Answers the request of another broker. */

@@ -171,12 +171,12 @@ final class DamagedReplica {
     }
 
     /** Runs a last round, and gives up the damage within these offsets that remains. */
-    CompletableFuture<LogRepairs.Loss> giveUp(LogRepairs.Offsets offsets, boolean force) {
-        return giveUp(offsets, force, LAST_ROUNDS_MAX);
+    CompletableFuture<LogRepairs.Loss> giveUp(LogRepairs.Offsets offsets, LossConsent consent) {
+        return giveUp(offsets, consent, LAST_ROUNDS_MAX);
     }
 
     /** A check during a round can find more damage, for which the earlier sources were not asked. So the round must have changed nothing. */
-    private CompletableFuture<LogRepairs.Loss> giveUp(LogRepairs.Offsets offsets, boolean force, int rounds) {
+    private CompletableFuture<LogRepairs.Loss> giveUp(LogRepairs.Offsets offsets, LossConsent consent, int rounds) {
         List<LogRepairs.Offsets> asked = damageWithin(offsets);
         return runRound().thenCompose(round -> {
             if (!isDamaged()) {
@@ -186,13 +186,14 @@ final class DamagedReplica {
                 if (rounds == 1) {
                     throw refusal("its damage is still changing. Try again later");
                 }
-                return giveUp(offsets, force, rounds - 1);
+                return giveUp(offsets, consent, rounds - 1);
             }
-            if (!force && round.state() != RepairState.NO_INTACT_COPY) {
+            if (!consent.force() && round.state() != RepairState.NO_INTACT_COPY) {
                 throw refusal(obstacle(round)
                         + ". If these copies are gone for good, --force gives up the offsets nevertheless");
             }
-            return giveUpEach(asked).thenCompose(givenUp -> end(round).thenApply(_ -> givenUp));
+            return giveUpEach(asked, consent.abortTransactions())
+                    .thenCompose(givenUp -> end(round).thenApply(_ -> givenUp));
         });
     }
 
@@ -209,12 +210,12 @@ final class DamagedReplica {
     }
 
     /** The log skips a range that its own last check finds to be larger. */
-    private CompletableFuture<LogRepairs.Loss> giveUpEach(List<LogRepairs.Offsets> ranges) {
+    private CompletableFuture<LogRepairs.Loss> giveUpEach(List<LogRepairs.Offsets> ranges, boolean mayAbort) {
         CompletableFuture<LogRepairs.Loss> done = CompletableFuture.completedFuture(LogRepairs.Loss.NONE);
         for (LogRepairs.Offsets range : ranges) {
             done = done.thenCompose(earlier -> services.logs()
                     .repairs()
-                    .giveUp(id, range.first(), range.last())
+                    .giveUp(id, range.first(), range.last(), mayAbort)
                     .thenApply(loss -> {
                         services.events().gaveUp(id, loss);
                         return earlier.plus(loss);

@@ -212,7 +212,13 @@ final class Ledger implements AutoCloseable {
             operations.call(
                     GiveUpOperation.TYPE,
                     new GiveUpOperation.Request(
-                            row.broker(), row.topic(), row.partition(), row.firstOffset(), row.lastOffset(), false));
+                            row.broker(),
+                            row.topic(),
+                            row.partition(),
+                            row.firstOffset(),
+                            row.lastOffset(),
+                            false,
+                            false));
         }
     }
 

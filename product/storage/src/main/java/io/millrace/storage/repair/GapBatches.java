@@ -107,6 +107,17 @@ final class GapBatches {
         return abortedWithoutProof;
     }
 
+    /** Such a transaction may have been committed, and its records are intact. So only the user can decide to hide them. */
+    void refuseAbortsWithoutProof() {
+        if (!abortedWithoutProof.isEmpty()) {
+            throw new PolicyViolationException("Offsets " + range.firstOffset() + " to " + range.lastOffset()
+                    + " may have had the marker of a transaction within the offsets " + abortedWithoutProof
+                    + ". Giving them up aborts that transaction, even if it was committed."
+                    + " Save its records with 'millrace consume -X isolation.level=read_uncommitted' if you need them."
+                    + " Then run the command again with --abort-transactions.");
+        }
+    }
+
     /** Returns batches for all offsets of the range. */
     ByteBuffer batches() {
         NavigableSet<Long> starts = new TreeSet<>(List.of(range.firstOffset(), range.lastOffset() + 1));

@@ -25,8 +25,9 @@ public record LogRepairer(OpenLogs logs, LogChecks checks, LogCleaner cleaner) i
     }
 
     @Override
-    public CompletableFuture<Loss> giveUp(TopicIdPartition partition, long firstOffset, long lastOffset) {
-        return withoutCompaction(partition, run -> run.giveUp(firstOffset, lastOffset));
+    public CompletableFuture<Loss> giveUp(
+            TopicIdPartition partition, long firstOffset, long lastOffset, boolean mayAbort) {
+        return withoutCompaction(partition, run -> run.giveUp(firstOffset, lastOffset, mayAbort));
     }
 
     @Override

@@ -211,7 +211,7 @@ final class RepairRun {
                                 rewrite::accept)));
     }
 
-    CompletableFuture<Loss> giveUp(long firstOffset, long lastOffset) {
+    CompletableFuture<Loss> giveUp(long firstOffset, long lastOffset, boolean mayAbort) {
         Supplier<List<LogDamage>> chosen = () -> damage().stream()
                 .filter(range -> range.firstOffset() >= firstOffset && range.lastOffset() <= lastOffset)
                 .toList();
@@ -221,16 +221,19 @@ final class RepairRun {
             return ranges.isEmpty()
                     ? CompletableFuture.completedFuture(Loss.NONE)
                     : settle(ranges)
-                            .thenCompose(_ -> inOrder(ranges, range -> giveUp(range, aborted)))
+                            .thenCompose(_ -> inOrder(ranges, range -> giveUp(range, mayAbort, aborted)))
                             .thenApply(_ -> new Loss(noLongerDamaged(ranges), aborted));
         });
     }
 
-    private CompletableFuture<Void> giveUp(LogDamage range, List<LogRepairs.Offsets> aborted) {
+    private CompletableFuture<Void> giveUp(LogDamage range, boolean mayAbort, List<LogRepairs.Offsets> aborted) {
         return log.withWriter(writer -> writer.producers().active())
                 .thenCompose(producers -> rewrite(range.segmentBaseOffset(), null, rewrite -> {
                     run(log, () -> {
                         GapBatches gap = GapTransactions.gapFor(log, range, producers);
+                        if (!mayAbort) {
+                            gap.refuseAbortsWithoutProof();
+                        }
                         aborted.addAll(gap.abortedWithoutProof());
                         var origin = new LogCopy.Origin(0, 0, false);
                         rewrite.accept(

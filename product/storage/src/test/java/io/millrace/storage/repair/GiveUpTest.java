@@ -4,6 +4,7 @@ import static io.millrace.storage.repair.LogRepairTest.CONFIG;
 import static io.millrace.storage.repair.LogRepairTest.filled;
 import static io.millrace.storage.repair.LogRepairTest.withTransactions;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.storage.Batches;
@@ -173,9 +174,21 @@ class GiveUpTest {
         damaged.append(Batches.marker(7, 0, true), 1);
         loadAcrossDamage(damaged, zeroes, 1, 2);
 
-        assertThat(damaged.giveUp(1, 2).aborted()).containsExactly(new LogRepairs.Offsets(0, 0));
+        assertThat(damaged.giveUp(1, 2, true).aborted()).containsExactly(new LogRepairs.Offsets(0, 0));
 
         assertThat(damaged.committed()).containsExactly("committed=3");
+    }
+
+    @Test
+    void refusesToAbortATransactionThatMayBeCommittedWithoutConsent() throws IOException {
+        Replica damaged = written("cCn");
+        loadAcrossDamage(damaged, false, 1);
+
+        assertThatThrownBy(() -> damaged.giveUp(1, 1))
+                .hasMessageContainingAll("[0 to 0]", "even if it was committed", "--abort-transactions");
+
+        assertThat(damaged.damage()).hasSize(1);
+        assertThat(damaged.giveUp(1, 1, true).aborted()).containsExactly(new LogRepairs.Offsets(0, 0));
     }
 
     @Test
@@ -189,7 +202,7 @@ class GiveUpTest {
         damaged.append(Batches.marker(7, 0, false), 1);
         loadAcrossDamage(damaged, false, 2);
 
-        assertThat(damaged.giveUp(2, 2).aborted())
+        assertThat(damaged.giveUp(2, 2, true).aborted())
                 .containsExactlyInAnyOrder(new LogRepairs.Offsets(0, 1), new LogRepairs.Offsets(1, 1));
     }
 
@@ -236,7 +249,7 @@ class GiveUpTest {
         if (restarts) {
             damaged.sim().kill();
         }
-        damaged.giveUp(2, 2);
+        damaged.giveUp(2, 2, restarts);
 
         List<String> expected =
                 visible == null ? List.of("plain=0", "plain=5") : List.of("plain=0", visible, "plain=5");

@@ -157,7 +157,7 @@ class LostFilesTest {
         replica.await(replica.log().raiseLostEnd(END + 5).thenApply(_ -> END));
 
         assertThat(replica.await(replica.log().skipLostEnd()).offset()).isEqualTo(END + 5);
-        assertThat(replica.await(sim.store().repairs().giveUp(Replica.ID, END, END + 4))
+        assertThat(replica.await(sim.store().repairs().giveUp(Replica.ID, END, END + 4, false))
                         .replaced())
                 .containsExactly(new LogRepairs.Offsets(END, END + 4));
         assertThat(replica.log().damage()).isEmpty();

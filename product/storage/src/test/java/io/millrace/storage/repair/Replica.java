@@ -147,8 +147,12 @@ final class Replica {
     }
 
     LogRepairs.Loss giveUp(long first, long last) {
+        return giveUp(first, last, false);
+    }
+
+    LogRepairs.Loss giveUp(long first, long last, boolean mayAbort) {
         damage();
-        LogRepairs.Loss outcome = await(sim.store().repairs().giveUp(ID, first, last));
+        LogRepairs.Loss outcome = await(sim.store().repairs().giveUp(ID, first, last, mayAbort));
         finish();
         return outcome;
     }

@@ -43,7 +43,11 @@ public record ResultColumn(String name, String type) {
     String asTextWithoutFormula() {
         return isNumber()
                 ? asText()
-                : "regexp_replace(" + asText() + ", " + SqlText.literal(ResultRows.FORMULA) + ", '''\\0')";
+                : "CASE WHEN regexp_full_match(%1$s, %2$s) THEN %1$s ELSE regexp_replace(%1$s, %3$s, '''\\0') END"
+                        .formatted(
+                                asText(),
+                                SqlText.literal(ResultRows.NEGATIVE_NUMBER),
+                                SqlText.literal(ResultRows.FORMULA));
     }
 
     /** DuckDB would write a sum of integers to Parquet as a DOUBLE. */

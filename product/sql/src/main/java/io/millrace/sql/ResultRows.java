@@ -16,6 +16,9 @@ public record ResultRows(Engine engine, String relation, List<ResultColumn> colu
     /** The start of a cell that spreadsheets evaluate. */
     static final String FORMULA = "^(\\s*[=+@-]|[\\t\\r])";
 
+    /** Text that starts like a formula, but is only a negative number. */
+    static final String NEGATIVE_NUMBER = "-\\d+([.,]\\d+)*([eE][+-]?\\d+)?";
+
     /** Binds the expression without reading records. */
     public static ResultRows of(Engine engine, String relation) {
         List<ResultColumn> columns = new ArrayList<>();
@@ -45,8 +48,10 @@ public record ResultRows(Engine engine, String relation, List<ResultColumn> colu
     /** Passes on the names and then each row, as lines of CSV. NULL is an empty cell, and empty text has quotes. */
     public void csv(boolean allowsFormulas, Consumer<String> action) {
         action.accept(columns.stream()
-                .map(column ->
-                        cell(allowsFormulas ? column.name() : column.name().replaceFirst(FORMULA, "'$0")))
+                .map(column -> cell(
+                        allowsFormulas || column.name().matches(NEGATIVE_NUMBER)
+                                ? column.name()
+                                : column.name().replaceFirst(FORMULA, "'$0")))
                 .collect(Collectors.joining(",")));
         select(
                 columns.stream()

@@ -47,6 +47,12 @@ class ResultRowsTest {
     }
 
     @Test
+    void putsNoApostropheBeforeNumbersInText() {
+        rows("SELECT '-5.25' \"-1\", '-5,25' b, '-5+1' c, '+31 6 1234' d").csv(false, lines::add);
+        assertThat(lines).containsExactly("-1,b,c,d", "-5.25,\"-5,25\",'-5+1,'+31 6 1234");
+    }
+
+    @Test
     void keepsSumsExactInParquet(@TempDir Path directory) {
         Path file = directory.resolve("it's.parquet");
         rows("SELECT sum(9007199254740993)").parquet(file);

@@ -17,8 +17,11 @@ const isConverted = text => /^\s*(#|(true|false)\s*$)/i.test(text) || (/\d/.test
 /** @param {string} text */
 const quoted = text => `"${text.replaceAll('"', '""')}"`;
 
+/** A spreadsheet keeps the value of such a text, unlike that of 007 or +49. @param {string} text */
+const isPlainNumber = text => /^-?(0|[1-9]\d*)(\.\d+)?$/.test(text) && text.replace(/\D/g, '').length <= DIGITS_MAX;
+
 /** @param {string} text */
-const textCell = text => quoted(`${FORMULA.test(text) || isConverted(text) ? "'" : ''}${text.replace(INNER_FORMULA, "'")}`);
+const textCell = text => quoted(`${!isPlainNumber(text) && (FORMULA.test(text) || isConverted(text)) ? "'" : ''}${text.replace(INNER_FORMULA, "'")}`);
 
 /** Numbers and booleans keep their type, null is an empty cell, and objects and lists are JSON. @param {string | undefined} json */
 function jsonCell(json = 'null') {

@@ -355,11 +355,11 @@ abstract class RecordPageChecks {
     }
 
     @Test
-    void savesCsvInWhichTextIsNeitherFormulaNorNumber(@TempDir Path folder) throws Exception {
+    void savesCsvInWhichSpreadsheetsChangeNoText(@TempDir Path folder) throws Exception {
         String topic = clients.createTopic("sheet", 1);
         String longText = "ü".repeat(3_000);
         String value = """
-            {"long":"%s","formula":" =1+1","inner":"a;@b","zip":"007","gene":"SEPT2","exponent":"1e5","word":"a \\"b\\", c",
+            {"long":"%s","formula":" =1+1","inner":"a;@b","zip":"007","debt":"-5.25","gene":"SEPT2","exponent":"1e5","word":"a \\"b\\", c",
              "tag":"#a\\nb","sum":-1.50,"id":9007199254740993,"gift":true,"none":null,"in":{"a.b":[1,{"c":2}]}}""".formatted(longText);
         try (var producer = clients.producer()) {
             producer.send(new ProducerRecord<>(topic, "+49", value)).get();
@@ -369,7 +369,7 @@ abstract class RecordPageChecks {
         browser.press("Download CSV");
 
         String cells = """
-            ,0,0,"'+49","%s","' =1+1","a;'@b","'007","'SEPT2","'1e5","a ""b"", c","'#a\nb",-1.50,"'9007199254740993",true,,"[1,{""c"":2}]","{\
+            ,0,0,"'+49","%s","' =1+1","a;'@b","'007","-5.25","'SEPT2","'1e5","a ""b"", c","'#a\nb",-1.50,"'9007199254740993",true,,"[1,{""c"":2}]","{\
             """.formatted(longText);
         await().atMost(JavaClients.LIMIT)
                 .untilAsserted(() -> assertThat(folder.resolve(topic + ".csv"))

@@ -41,6 +41,7 @@ final class RunningQuery implements AutoCloseable {
         query = new ContinuousQuery(
                 pipeline,
                 Query.parse(engine, pipeline.sql()),
+                () -> {},
                 evaluation,
                 clients,
                 clients.consumer()::beginningOffsets);

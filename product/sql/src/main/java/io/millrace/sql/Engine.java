@@ -15,6 +15,10 @@ import java.util.Properties;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.duckdb.DuckDBAppender;
+import org.duckdb.DuckDBConnection;
 import org.duckdb.DuckDBDriver;
 import org.duckdb.DuckDBFunctions;
 import org.duckdb.DuckDBTableFunction;
@@ -141,6 +145,33 @@ public final class Engine implements AutoCloseable {
         return texts;
     }
 
+    /** Creates or replaces a table whose columns c0, c1 and so on are text. The source passes each row to its argument. */
+    public void storeTexts(String table, int columns, Consumer<Consumer<List<@Nullable String>>> source) {
+        execute("CREATE OR REPLACE TABLE " + SqlText.identifier(table)
+                + IntStream.range(0, columns)
+                        .mapToObj(i -> "c" + i + " VARCHAR")
+                        .collect(Collectors.joining(", ", " (", ")")));
+        try (DuckDBAppender appender = connection.unwrap(DuckDBConnection.class).createAppender(table)) {
+            source.accept(row -> append(appender, row));
+            appender.flush();
+        } catch (SQLException e) {
+            throw explain(e);
+        }
+    }
+
+    private void append(DuckDBAppender appender, List<@Nullable String> row) {
+        requireNotCancelled();
+        try {
+            appender.beginRow();
+            for (String cell : row) {
+                appender.append(cell);
+            }
+            appender.endRow();
+        } catch (SQLException e) {
+            throw explain(e);
+        }
+    }
+
     /** Returns the name under which statements can call the function. */
     String register(DuckDBTableFunction<?, ?, ?> function) {
         String name = "millrace_records_" + functions++;
@@ -190,9 +221,6 @@ public final class Engine implements AutoCloseable {
         } else if (message.startsWith("Binder Error: Referenced column")) {
             message = message.lines().findFirst().orElseThrow()
                     + " Write value.NAME for a field of a topic, and single quotes for text.";
-        } else if (message.contains("Error when sniffing file")) {
-            message = message.lines().findFirst().orElseThrow()
-                    + " Its layout is unclear. Use read_csv('FILE', ...) with strict_mode = false for mixed line ends, skip for title rows, or delim.";
         } else if (message.contains(UNTYPED_ARGUMENT) && message.contains("\"NULL\"")) {
             message += " An absent or null field has no type: cast it, as in year(value.paid::TIMESTAMPTZ).";
         } else if (message.startsWith("Permission Error")) {

@@ -36,14 +36,19 @@ final class FileTables {
                 .flatMap(field -> table.findValues(field).stream())
                 .toList();
         if (argument.has("function_name") && argument.findValue("column_names") == null) {
-            JsonNode select = Query.parse(engine, "SELECT 1").tree();
-            select.withArrayProperty("select_list").set(0, argument);
-            names = List.of(Query.readTree(engine, "json_array((" + Query.print(engine, select) + "))")
-                    .path(0));
+            names = List.of(evaluate(engine, argument));
         }
         return names.stream()
                 .flatMap(name -> name.isArray() ? name.valueStream() : Stream.of(name))
                 .map(JsonNode::asText);
+    }
+
+    /** Returns the value of a constant expression. */
+    static JsonNode evaluate(Engine engine, JsonNode expression) {
+        JsonNode select = Query.parse(engine, "SELECT 1").tree();
+        select.withArrayProperty("select_list").set(0, expression);
+        return Query.readTree(engine, "json_array((" + Query.print(engine, select) + "))")
+                .path(0);
     }
 
     /** Creates an empty table with the columns of each file, and returns a text of the query that reads these instead. */
@@ -70,13 +75,13 @@ final class FileTables {
     }
 
     /** Without an alias, DuckDB names a table after its function, or after its file without directory and extensions. */
-    private static String alias(JsonNode file) {
+    static String alias(JsonNode file) {
         String alias = file.path("alias").asText();
         String baseName = file.path("table_name").asText().replaceFirst("^(?:.*/)?\\.*([^.]+).*", "$1");
         return alias.isEmpty() ? file.path("function").path("function_name").asText(baseName) : alias;
     }
 
-    private static Stream<ObjectNode> find(JsonNode node, List<String> topics) {
+    static Stream<ObjectNode> find(JsonNode node, List<String> topics) {
         String name = node.path("table_name").asText();
         boolean isFile = node.path("function").path("function_name").asText().matches("read_.*|parquet_scan")
                 || (TableFinder.FILE.matcher(name).matches() && !topics.contains(name));

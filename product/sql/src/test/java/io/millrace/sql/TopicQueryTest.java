@@ -202,27 +202,6 @@ class TopicQueryTest {
     }
 
     @Test
-    void reportsGuessesAboutCsvFiles(@TempDir Path directory) throws IOException {
-        Path file = directory.resolve("prices.csv");
-        Query query = Query.parse(topics.engine, "FROM '" + file + "'");
-        for (String plain : List.of("name,price,day\n01234,1.5,2026-01-02\n", "name\n", "")) {
-            Files.writeString(file, plain);
-            assertThat(CsvGuesses.warnings(topics.engine, query)).isEmpty();
-        }
-        Files.writeString(file, "name;price;day\na;1,5;01/02/2026\nb;10,5;03/04/2026\n");
-        assertThat(String.join("\n", CsvGuesses.warnings(topics.engine, query)))
-                .contains("dates are read as %d/%m/%Y", "column price is compared and sorted as text");
-        Files.writeString(file, "Prices,\nid,name\n1,a\n");
-        assertThat(CsvGuesses.warnings(topics.engine, query))
-                .singleElement()
-                .asString()
-                .contains("Prices, which may be a title");
-        Files.writeString(file, "id,name\r\n1,a\n2,b\r\n");
-        assertThatThrownBy(() -> CsvGuesses.warnings(topics.engine, query))
-                .hasMessageContainingAll("prices.csv", "mixed line ends");
-    }
-
-    @Test
     void writesWideRowsToParquetInOrderWithinTheMemoryLimit(@TempDir Path directory) {
         Path file = directory.resolve("wide.parquet");
         try (var engine = new Engine(128L << 20, directory)) {

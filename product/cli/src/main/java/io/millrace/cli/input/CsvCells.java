@@ -13,22 +13,13 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Converts the text of cells to the JSON that the fields of a schema expect. Rejects a number that has two meanings, unless earlier ones have shown the decimal mark. */
 final class CsvCells {
-    private static final int NUMBER_LENGTH_MAX = 500;
-    private static final Pattern PLAIN = Pattern.compile("[+-]?(\\d+\\.?\\d*|\\.\\d+)([eE][+-]?\\d{1,3})?");
-    private static final Pattern GROUPED =
-            Pattern.compile("[+-]?[1-9]\\d{0,2}([, '\u00A0\u202F])\\d{3}(\\1\\d{3})*(\\.\\d*)?");
-    /** A thousand and more in some countries, and less than that in others. */
-    private static final Pattern AMBIGUOUS = Pattern.compile("[+-]?[1-9]\\d{0,2}[.,]\\d{3}");
-
-    /** Negative amounts in accounting: (9.25) and 9.25-. */
-    private static final Pattern ACCOUNTING = Pattern.compile("^\\((.+)\\)$|^(.+)-$");
-
     private static final Pattern INFINITY = Pattern.compile("(?i)[+-]?inf(inity)?");
 
     private final @Nullable Character decimalMark;
@@ -90,14 +81,8 @@ final class CsvCells {
     }
 
     private BigDecimal number(String column, String text, boolean isInteger) {
-        if (text.length() > NUMBER_LENGTH_MAX) {
-            throw invalid(column, text, "a number");
-        }
-        String signed = ACCOUNTING.matcher(ascii(text)).replaceFirst("-$1$2");
-        String swapped = signed.replace(',', '\0').replace('.', ',').replace('\0', '.');
-        BigDecimal withPoint = parse(signed);
-        BigDecimal withComma = parse(swapped);
-        if (withPoint == null && withComma == null) {
+        CsvNumber cell = CsvNumber.of(text);
+        if (!cell.isValid()) {
             throw invalid(
                     column,
                     text,
@@ -108,11 +93,11 @@ final class CsvCells {
         char mark;
         if (decimalMark != null) {
             mark = decimalMark;
-        } else if (AMBIGUOUS.matcher(signed).matches()) {
-            mark = likelyMark(column, signed, isInteger);
+        } else if (cell.isAmbiguous()) {
+            mark = likelyMark(column, text, cell, isInteger);
         } else {
-            mark = withPoint == null ? ',' : '.';
-            if (withPoint == null || withComma == null) {
+            mark = cell.withPoint() == null ? ',' : '.';
+            if (cell.withPoint() == null || cell.withComma() == null) {
                 shownMarks.add(mark);
             }
             if (mark == ',' && assumedPoint.contains(column)) {
@@ -122,41 +107,26 @@ final class CsvCells {
                         "written with a decimal point, with which earlier rows were read. If that was wrong, send them again with --decimal-mark comma");
             }
         }
-        BigDecimal number = mark == ',' ? withComma : withPoint;
+        BigDecimal number = cell.with(mark);
         if (number == null) {
             throw invalid(column, text, "a number with the decimal mark '" + mark + "'");
         }
         return number;
     }
 
-    private char likelyMark(String column, String text, boolean isInteger) {
+    private char likelyMark(String column, String text, CsvNumber cell, boolean isInteger) {
         boolean contradictsColumn = shownMarks.contains(',') && assumedPoint.contains(column);
         if (shownMarks.size() == 1 && !contradictsColumn) {
             return shownMarks.iterator().next();
         }
-        if (!shownMarks.isEmpty() || isInteger || suggestsDecimalComma || text.contains(",")) {
+        if (!shownMarks.isEmpty()
+                || isInteger
+                || suggestsDecimalComma
+                || Objects.requireNonNull(cell.withPoint()).scale() == 0) {
             throw invalid(column, text, "clear without --decimal-mark point or --decimal-mark comma");
         }
         assumedPoint.add(column);
         return '.';
-    }
-
-    /** Replaces the typographic minus and full-width characters. Unicode's normalization would also turn exponents into digits. */
-    private static String ascii(String text) {
-        char[] characters = text.replace('\u2212', '-').toCharArray();
-        for (int i = 0; i < characters.length; i++) {
-            if (characters[i] >= '\uFF01' && characters[i] <= '\uFF5E') {
-                characters[i] = (char) (characters[i] - '\uFF01' + '!');
-            }
-        }
-        return new String(characters);
-    }
-
-    private static @Nullable BigDecimal parse(String text) {
-        if (PLAIN.matcher(text).matches()) {
-            return new BigDecimal(text);
-        }
-        return GROUPED.matcher(text).matches() ? new BigDecimal(text.replaceAll("[^-\\d.]", "")) : null;
     }
 
     private static JsonNode bool(String column, String text) {

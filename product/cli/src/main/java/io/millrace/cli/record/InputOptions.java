@@ -1,7 +1,6 @@
 package io.millrace.cli.record;
 
 import io.millrace.cli.command.CliException;
-import io.millrace.cli.input.CodeFenceInput;
 import io.millrace.cli.input.CsvObjectReader;
 import io.millrace.cli.input.CsvSettings;
 import io.millrace.cli.input.InputReader;
@@ -186,8 +185,7 @@ final class InputOptions {
         if (format() != Format.json && value == null && schemas.key() == null) {
             checkWithoutSchema(schemas.notation().options());
         }
-        InputStream in =
-                isPlainText ? new TextInput(bytes) : new CodeFenceInput(new TextInput(bytes), format() == Format.csv);
+        InputStream in = new TextInput(bytes);
         Source plain = switch (format()) {
             case text ->
                 new Source(

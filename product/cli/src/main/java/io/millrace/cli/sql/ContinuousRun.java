@@ -29,7 +29,8 @@ import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 
 /** Runs a continuous query until Ctrl-C. */
-record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecoding decoding, PrintWriter err) {
+record ContinuousRun(
+        SqlCommand options, Engine engine, Query query, CsvQuery files, RecordDecoding decoding, PrintWriter err) {
     private static final long HOUR_MS = 3_600_000;
 
     /** Closes the engine, because after Ctrl-C the process ends with this method. */
@@ -56,7 +57,8 @@ record ContinuousRun(SqlCommand options, Engine engine, Query query, RecordDecod
             var search = new TimeSearch(RangeOptions.consumerConfig(client), client.timeoutMs());
             var running = new ContinuousQuery(
                     pipeline,
-                    query,
+                    files.query(),
+                    files::refresh,
                     evaluation,
                     clients,
                     partitions -> PointOption.startOffsets(clients.consumer(), partitions, start, search));

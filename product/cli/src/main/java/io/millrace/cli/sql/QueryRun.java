@@ -45,6 +45,7 @@ final class QueryRun {
 
     private final SqlCommand options;
     private final Engine engine;
+    private final CsvQuery files;
     private final Query query;
     private final TopicQuery topics;
     private final PrintWriter out;
@@ -53,10 +54,16 @@ final class QueryRun {
     private long uncheckedCharacters;
 
     QueryRun(
-            SqlCommand options, Engine engine, Query query, RecordDecoding decoding, PrintWriter out, PrintWriter err) {
+            SqlCommand options,
+            Engine engine,
+            CsvQuery files,
+            RecordDecoding decoding,
+            PrintWriter out,
+            PrintWriter err) {
         this.options = options;
         this.engine = engine;
-        this.query = query;
+        this.files = files;
+        this.query = files.query();
         this.topics = new TopicQuery(engine, query, decoding, options.skipUndecodable);
         this.out = out;
         this.err = err;
@@ -95,6 +102,7 @@ final class QueryRun {
 
     private void runAgain() {
         try {
+            files.refresh();
             topics.forgetTypes();
             runOnce();
         } catch (RetriableException | CliException e) {

@@ -13,7 +13,6 @@ import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.metadata.config.TextInput;
-import io.millrace.sql.CsvGuesses;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
@@ -116,13 +115,12 @@ public final class SqlCommand extends CliCommand {
                         new QuerySubmission(this, commandLine().getParseResult()).run(pipeline)));
                 return ExitCode.DONE;
             }
-            CsvGuesses.warnings(engine, query)
-                    .forEach(warning -> err().println("millrace: " + Table.printable(warning)));
+            var withFiles = CsvQuery.load(engine, query, note -> err().println("millrace: " + Table.printable(note)));
             var decoding = new RecordDecoding(new SchemaCache(connection.client()), keyDecoder, valueDecoder);
             if (continuous.into != null) {
-                return new ContinuousRun(this, engine, query, decoding, err()).run();
+                return new ContinuousRun(this, engine, query, withFiles, decoding, err()).run();
             }
-            return new QueryRun(this, engine, query, decoding, out(), err()).run();
+            return new QueryRun(this, engine, withFiles, decoding, out(), err()).run();
         } catch (QueryException e) {
             throw new CliException(
                     e.isMistake() ? ExitCode.USAGE : ExitCode.FAILED, RegistryFailures.sentence(e.getMessage()), e);

@@ -68,9 +68,8 @@ class JsonArrayReaderTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"```json\n{}\n{}\n```\n", "// a\r{}\r \r\n{}\r\n", "```\n// a\n[{}, {},]\n```"})
-    void skipsFencesCommentsAndTrailingCommas(String text) throws IOException {
-        assertThat(readAll(new LinesOrArrayReader(new CodeFenceInput(stream(text), false), 99)))
-                .containsExactly("{}", "{}");
+    @ValueSource(strings = {"// a\r{}\r \r\n{}\r\n", "// a\n[{}, {},]\n"})
+    void skipsCommentsAndTrailingCommas(String text) throws IOException {
+        assertThat(readAll(new LinesOrArrayReader(stream(text), 99))).containsExactly("{}", "{}");
     }
 }

@@ -101,7 +101,7 @@ class ProduceFilesTest {
 
     @Test
     void readsObjectsWithAKeyFieldAsEditorsSaveThem() throws IOException {
-        for (String text : List.of("```json\r// note\r{\"id\":1}\r```\r", "[\n {\"id\": 1}\n]\n")) {
+        for (String text : List.of("// note\r{\"id\":1}\r", "[\n {\"id\": 1}\n]\n")) {
             cluster.run("produce saved --key-field id --file " + write("saved", text));
         }
 

@@ -36,6 +36,7 @@ public final class ContinuousQuery {
     private final ContinuousClients clients;
     private final Consumer<byte[], byte[]> consumer;
     private final Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from;
+    private final Runnable refreshFiles;
     private final GroupStart start;
     private final OutputTopic.Rows rows;
     private final Notices notices;
@@ -47,12 +48,14 @@ public final class ContinuousQuery {
     private volatile boolean stopped;
 
     /**
+     * @param refreshFiles runs before each transaction
      * @param from gives the offsets of the group's first start
      * @throws QueryException if the query cannot run continuously
      */
     public ContinuousQuery(
             Pipeline pipeline,
             Query query,
+            Runnable refreshFiles,
             Evaluation evaluation,
             ContinuousClients clients,
             Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from) {
@@ -60,6 +63,7 @@ public final class ContinuousQuery {
         this.clients = clients;
         this.consumer = clients.consumer();
         this.from = from;
+        this.refreshFiles = refreshFiles;
         this.start = new GroupStart(pipeline, clients, evaluation.notices());
         this.notices = evaluation.notices();
         this.permissions = new QueryPermissions(pipeline, clients);
@@ -177,6 +181,7 @@ public final class ContinuousQuery {
             }
             stage.add(records);
             if (stage.isDue()) {
+                refreshFiles.run();
                 Map<Integer, QueryCheckpoint> reached = stage.write(output, output::send);
                 output.commit(group.encode(reached), consumer.groupMetadata());
             }

@@ -126,7 +126,7 @@ interface Reads {
   throttled: Rows<ClientUsage>;
   changes: Rows<Identity & { timeMs: number; kind: string; name: string; change: string }>;
   records: {
-    records: StoredRecord[]; at: string; scanned: number; left: number; unavailable: number; filterError: string | null;
+    records: StoredRecord[]; at: string; scanned: number; left: number; unavailable: number; heldBack: number; filterError: string | null;
     warning: string | null; window?: number; unreadMs?: number; complete?: boolean; columns: string[]; fields: string[];
   };
   subjects: Rows<SubjectRow> & { external: boolean };

@@ -50,7 +50,7 @@ final class RunningQuery implements AutoCloseable {
                     try (engine;
                             admin;
                             clients) {
-                        query.run();
+                        query.run(0);
                     }
                 },
                 task -> Thread.ofPlatform().daemon().start(task));

@@ -23,6 +23,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -293,9 +294,52 @@ class ConsoleServerTest {
                 producer.commitTransaction();
             }
         }
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> readBack("replayed").size() == 5);
         assertThat(readBack("replayed&from=time&value=" + (firstMs + 2) + "&until=" + (firstMs + 4)))
                 .containsExactly(3, 2);
         assertThat(readBack("replayed&from=time&value=" + (firstMs + 5))).isEmpty();
+    }
+
+    @Test
+    void selectsByTimestampsThatAreOutOfOrder() throws Exception {
+        console.createTopic("unsorted", 1);
+        long firstMs = System.currentTimeMillis() - 60_000;
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", broker.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            for (int i : List.of(9, 1, 5, 8, 4)) {
+                var _ = producer.send(new ProducerRecord<>("unsorted", 0, firstMs + i, null, "[" + i + "]"));
+            }
+        }
+        String range = "unsorted&from=time&value=" + (firstMs + 4) + "&until=" + (firstMs + 8);
+        assertThat(readBack(range)).containsExactlyInAnyOrder(4, 5);
+        assertThat(console.get("records?topic=" + range)).contains("[4]", "[5]").doesNotContain("[1]", "[8]", "[9]");
+    }
+
+    @Test
+    void showsAndCopiesOnlyCommittedRecordsAndNamesAnOpenTransaction() throws Exception {
+        console.createTopic("payments", 1);
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", broker.bootstrap(), "transactional.id", "payments"),
+                new StringSerializer(),
+                new StringSerializer())) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "[1]")).get();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "[2]")).get();
+            assertThat(console.get("records?topic=payments&from=oldest"))
+                    .contains("'records':[]", "'heldBack':1", "'left':0");
+            producer.commitTransaction();
+        }
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> readBack("payments").equals(List.of(2)));
+        assertThat(console.get("records?topic=payments")).contains("'heldBack':0");
+        assertThat(console.post("send-again", "{'topic':'payments','target':'payments','records':'0:0'}"))
+                .contains("'sent':0", "no committed record");
     }
 
     /** Follows the cursor as the page does, which holds a record back while a newer one may be unread. */
@@ -360,7 +404,7 @@ class ConsoleServerTest {
         console.createTopic("again", 1);
         console.post("produce", "{'topic':'again','value':'v'}");
         assertThat(console.post("send-again", "{'topic':'again','target':'again','records':'0:0,0:9,0:0'}"))
-                .contains("'sent':1", "no record at offset 9");
+                .contains("'sent':1", "no committed record at offset 9");
         assertThat(console.get("topic?topic=again")).contains("'end':2");
     }
 

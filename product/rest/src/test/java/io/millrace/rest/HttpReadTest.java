@@ -166,15 +166,16 @@ class HttpReadTest {
                 .until(() -> valuesOf(page("old", "")).size() == 8);
         JsonNode first = page("old", "limit=1&from=@" + (hourAgo + 4));
         assertThat(valuesOf(first)).containsExactly("at 4");
-        assertThat(valuesOf(page("old", "partition=0&" + after(first)))).containsExactly("at 3");
-        assertThat(valuesOf(page("old", "partition=1&" + after(first)))).containsExactly("at 4", "at 3");
+        assertThat(valuesOf(page("old", "partition=0&" + after(first)))).isEmpty();
+        assertThat(valuesOf(page("old", "partition=1&" + after(first)))).containsExactly("at 4");
 
         JsonNode none = page("old", "from=15m");
         assertThat(valuesOf(none)).isEmpty();
         try (var producer = api.producer(Map.of())) {
             producer.send(new ProducerRecord<>("old", 0, hourAgo, "k", "late")).get();
+            producer.send(new ProducerRecord<>("old", 0, null, "k", "new")).get();
         }
-        assertThat(valuesOf(page("old", "wait=50s&" + after(none)))).containsExactly("late");
+        assertThat(valuesOf(page("old", "wait=50s&" + after(none)))).containsExactly("new");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import io.millrace.formats.TimeRange;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * The records of a topic between fixed offsets. Each pass has its own consumer.
  *
  * @param ends exclusive
+ * @param times selects among those records
  * @param consumers creates consumers that do not reset their offsets
  * @param timeout for a pass that makes no progress
  * @param beforePoll throws to end a pass
@@ -29,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 public record FetchedRanges(
         Map<TopicPartition, Long> starts,
         Map<TopicPartition, Long> ends,
+        TimeRange times,
         Supplier<Consumer<byte[], byte[]>> consumers,
         Duration timeout,
         Runnable beforePoll)
@@ -86,7 +89,7 @@ public record FetchedRanges(
                 for (TopicPartition partition : records.partitions()) {
                     long end = end(partition);
                     records.records(partition).stream()
-                            .filter(record -> record.offset() < end)
+                            .filter(record -> record.offset() < end && times.contains(record.timestamp()))
                             .forEach(fetched::add);
                 }
                 records.nextOffsets().forEach((partition, next) -> {

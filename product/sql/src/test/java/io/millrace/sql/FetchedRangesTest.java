@@ -3,6 +3,7 @@ package io.millrace.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.TimeRange;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -17,7 +18,12 @@ class FetchedRangesTest {
 
     private final MockConsumer<byte[], byte[]> consumer = new MockConsumer<>("none");
     private final RecordSource.Cursor cursor = new FetchedRanges(
-                    Map.of(PARTITION, 5L), Map.of(PARTITION, 7L), () -> consumer, Duration.ofSeconds(1), () -> {})
+                    Map.of(PARTITION, 5L),
+                    Map.of(PARTITION, 7L),
+                    TimeRange.ALL,
+                    () -> consumer,
+                    Duration.ofSeconds(1),
+                    () -> {})
             .open();
 
     @Test

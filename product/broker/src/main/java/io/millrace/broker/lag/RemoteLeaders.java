@@ -10,7 +10,6 @@ import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.RecordBatchFormat;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -21,19 +20,27 @@ import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Reads offsets and records of partitions that other brokers lead, as a consumer does. */
 public record RemoteLeaders(BrokerRequests requests) {
     Map<TopicPartition, Range> ranges(int leader, Collection<TopicPartition> partitions) throws IOException {
-        Map<TopicPartition, Long> starts = offsets(leader, partitions, EARLIEST_TIMESTAMP);
+        Map<TopicPartition, Long> starts =
+                offsets(leader, partitions, EARLIEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED);
         Map<TopicPartition, Range> ranges = new HashMap<>();
-        offsets(leader, partitions, LATEST_TIMESTAMP).forEach((partition, end) -> {
-            Long start = starts.get(partition);
-            if (start != null) {
-                ranges.put(partition, new Range(start, Math.max(0, end)));
-            }
-        });
+        offsets(leader, partitions, LATEST_TIMESTAMP, IsolationLevel.READ_UNCOMMITTED)
+                .forEach((partition, end) -> {
+                    Long start = starts.get(partition);
+                    if (start != null) {
+                        ranges.put(partition, new Range(start, Math.max(0, end)));
+                    }
+                });
         return ranges;
+    }
+
+    /** Finds the last stable offsets. Partitions with an error are missing. */
+    public Map<TopicPartition, Long> stableEnds(int leader, Collection<TopicPartition> partitions) throws IOException {
+        return offsets(leader, partitions, LATEST_TIMESTAMP, IsolationLevel.READ_COMMITTED);
     }
 
     long offsetAt(int leader, TopicPartition partition, long timestampMs) throws IOException {
@@ -43,7 +50,8 @@ public record RemoteLeaders(BrokerRequests requests) {
 
     /** A failed search must not look like one without a result. */
     private long offset(int leader, TopicPartition partition, long timestamp) throws IOException {
-        Long offset = offsets(leader, List.of(partition), timestamp).get(partition);
+        Long offset = offsets(leader, List.of(partition), timestamp, IsolationLevel.READ_UNCOMMITTED)
+                .get(partition);
         if (offset == null) {
             throw new IOException("Broker " + leader + " cannot search " + partition
                     + " at the moment. Try again, and see the log of that broker if it keeps failing");
@@ -51,10 +59,12 @@ public record RemoteLeaders(BrokerRequests requests) {
         return offset;
     }
 
-    private Map<TopicPartition, Long> offsets(int leader, Collection<TopicPartition> partitions, long timestamp)
+    private Map<TopicPartition, Long> offsets(
+            int leader, Collection<TopicPartition> partitions, long timestamp, IsolationLevel level)
             throws IOException {
         Map<TopicPartition, Long> offsets = new HashMap<>();
-        Await.response(new LeaderClient(requests, leader).listOffsets(partitions, timestamp))
+        Await.response(new LeaderClient(requests, leader)
+                        .listOffsets(partitions, timestamp, level, _ -> RecordBatch.NO_PARTITION_LEADER_EPOCH))
                 .forEach((id, found) -> {
                     if (found.errorCode() == Errors.NONE.code()) {
                         offsets.put(id, found.offset());
@@ -69,10 +79,10 @@ public record RemoteLeaders(BrokerRequests requests) {
      *
      * @param downloadWaitMs time to wait if the records have to come from tiered storage. With 0, no download is started
      */
-    public ByteBuffer read(int leader, TopicPartition id, long offset, int maxBytes, int downloadWaitMs)
+    public PartitionData read(
+            int leader, TopicPartition id, long offset, int maxBytes, IsolationLevel level, int downloadWaitMs)
             throws IOException {
-        PartitionData data = fetch(
-                        leader, Map.of(id, offset), maxBytes, IsolationLevel.READ_UNCOMMITTED, downloadWaitMs)
+        PartitionData data = fetch(leader, Map.of(id, offset), maxBytes, level, downloadWaitMs)
                 .firstEntry()
                 .getValue();
         Errors error = Errors.forCode(data.errorCode());
@@ -85,7 +95,7 @@ public record RemoteLeaders(BrokerRequests requests) {
                     : error.message();
             throw new IOException("Cannot read " + id + " at offset " + offset + ": " + reason);
         }
-        return LeaderClient.records(data);
+        return data;
     }
 
     /** See {@link LeaderLogs#probe}. Older brokers return a header only for the first partition that has one. */

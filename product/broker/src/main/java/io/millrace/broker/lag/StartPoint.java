@@ -9,6 +9,7 @@ import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -93,6 +94,11 @@ public sealed interface StartPoint {
                         .orElseThrow(() ->
                                 new IllegalArgumentException("invalid value '" + text + "'. Use " + VALID_VALUES));
         };
+    }
+
+    /** Returns the timestamp of a {@link Time}, and nothing for a position. */
+    default OptionalLong time() {
+        return this instanceof Time(long ms) ? OptionalLong.of(ms) : OptionalLong.empty();
     }
 
     /**

@@ -1,10 +1,12 @@
 package io.millrace.broker.lag;
 
+import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.records.FetchedBatches;
 import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.record.internal.Record;
 
@@ -27,7 +29,8 @@ final class TimestampScan implements FetchedBatches.Visitor {
 
     /** Returns the offset of the record, or else the end of the partition. */
     long run(RemoteLeaders leaders, int leader, TopicPartition id, long from) throws IOException {
-        FetchedBatches.WholeBatch source = (offset, bytes) -> leaders.read(leader, id, offset, bytes, DOWNLOAD_WAIT_MS);
+        FetchedBatches.WholeBatch source = (offset, bytes) -> LeaderClient.records(
+                leaders.read(leader, id, offset, bytes, IsolationLevel.READ_UNCOMMITTED, DOWNLOAD_WAIT_MS));
         var batches = new FetchedBatches(id.partition(), from, Long.MAX_VALUE, this);
         long startNanos = System.nanoTime();
         do {

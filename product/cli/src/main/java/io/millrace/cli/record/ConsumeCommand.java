@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
 /** {@code millrace consume}. */
 @Command(
         name = "consume",
-        header = "Print the records of topics, one per line.",
+        header = "Print the committed records of topics, one per line.",
         description = "Waits for new records until Ctrl-C, unless --count, --to or --until-end is given.",
         footer = """
             --from takes:
@@ -45,6 +45,7 @@ import picocli.CommandLine.Parameters;
             In a group, it applies to partitions that the group has not read before.
 
             --to takes the same values. It includes an offset, and excludes a time.
+            Times select by the timestamp of each record, also if those are out of order.
 
             --where takes an expression in CEL over key, value, keyText, valueText, headers, time,
             partition and offset. The fields of a value are value.NAME: in JSON, and with
@@ -115,6 +116,12 @@ public final class ConsumeCommand extends CliCommand {
             names = {"-e", "--until-end"},
             description = "Stop at the records that were the last when the command started.")
     boolean untilEnd;
+
+    @Option(
+            names = "--aborted",
+            description =
+                    "Also print records that are not committed, marked as aborted, or as unstable from the start of an open transaction on.")
+    boolean aborted;
 
     @Mixin
     FilterOptions filter = new FilterOptions();
@@ -187,25 +194,33 @@ public final class ConsumeCommand extends CliCommand {
             return;
         }
         Map<String, Object> config = consumerConfig(client, group);
+        if (aborted) {
+            config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
+        }
+        var search = new TimeSearch(config, client.timeoutMs());
         try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
-                var consumer = new KafkaConsumer<byte[], byte[]>(config)) {
+                var consumer = new KafkaConsumer<byte[], byte[]>(config);
+                var marks = search.readsCommitted()
+                        ? null
+                        : new UncommittedMarks(search.withCommitted().openConsumer(), client.timeoutMs())) {
             signal.onSignal(consumer::wakeup);
-            new ConsumeLoop(
-                            consumer,
-                            config,
-                            selection,
-                            new RecordDestination.Printer(formatter, Terminal.forRecords(out())),
-                            client)
-                    .run();
+            var printer = new RecordDestination.Printer(
+                    marks == null ? formatter : marks.marking(formatter), Terminal.forRecords(out()));
+            new ConsumeLoop(consumer, config, selection, printer, client).run();
             filter.explainResult();
         }
     }
 
     private void consumeShared(
             String shareGroup, AcknowledgeType acknowledgement, Selection selection, RecordFormatter formatter) {
-        if (group != null || selection.untilEnd() || include != null || !partitions.isEmpty() || !filter.isEmpty()) {
+        if (group != null
+                || selection.untilEnd()
+                || include != null
+                || !partitions.isEmpty()
+                || !filter.isEmpty()
+                || aborted) {
             throw CliException.usage(
-                    "--share cannot be combined with --group, --partition, --include, --until-end, --to or a filter. Use"
+                    "--share cannot be combined with --group, --partition, --include, --until-end, --to, --aborted or a filter. Use"
                             + " --count to stop.");
         }
         try (Admin admin = client.admin()) {
@@ -281,6 +296,7 @@ public final class ConsumeCommand extends CliCommand {
         config.put(ConsumerConfig.ENABLE_AUTO_COMMIT_CONFIG, false);
         config.put(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false);
         config.put(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest");
+        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
         config.put(ConsumerConfig.METADATA_MAX_AGE_CONFIG, ConsumeLoop.GROWTH_CHECK_MS); // finds added partitions
         // The consumer holds a response of each broker, and a poll decompresses up to 500 records of them.
         config.put(ConsumerConfig.FETCH_MAX_BYTES_CONFIG, 8 << 20);

@@ -5,6 +5,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.record.ConsumeCommand.Selection;
+import io.millrace.formats.TimeRange;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.protocol.records.UnreadableOffsets;
 import java.time.Duration;
@@ -42,6 +43,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     /** After this number of polls without records, the loop checks that the broker is reachable. */
     private static final int EMPTY_POLLS_PER_CHECK = 4;
 
+    private static final int EMPTY_POLLS_BEFORE_NOTICE = 2 * EMPTY_POLLS_PER_CHECK;
+
     private final Consumer<byte[], byte[]> consumer;
     private final Selection selection;
     private final RecordDestination destination;
@@ -64,6 +67,16 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
 
     private final Timer growthCheck = Time.SYSTEM.timer(GROWTH_CHECK_MS);
 
+    /** The partitions in which the group had an offset before this process read them. {@code --from} does not apply to those. */
+    private final Map<TopicPartition, Boolean> resumed = new HashMap<>();
+
+    /** The partitions in which the group has met a record after the time of {@code --to}. Its offset stays there, for the next run. */
+    private final Set<TopicPartition> stopped = new HashSet<>();
+
+    /** The records of the range that follow the group's offset in those partitions. */
+    private long postponed;
+
+    private boolean heldBack;
     private long remaining;
     private boolean assigned;
     private boolean disconnected;
@@ -105,15 +118,50 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                 } else if (emptyPolls % EMPTY_POLLS_PER_CHECK == EMPTY_POLLS_PER_CHECK - 1) {
                     checkConnection();
                 }
+                if (!selection.untilEnd() && emptyPolls == EMPTY_POLLS_BEFORE_NOTICE && !disconnected) {
+                    explainSilence();
+                }
             }
             notePositions();
             commit();
+            requireWholeRange();
             return true;
         } catch (WakeupException e) {
             notePositions();
             commit();
             return false;
         }
+    }
+
+    /** Returns true if an open transaction has kept the loop from reading to the end. */
+    boolean wasHeldBack() {
+        return heldBack;
+    }
+
+    private void requireWholeRange() {
+        if (postponed > 0) {
+            throw CliException.failed(
+                    postponed + " record(s) before the time of --to were left out, because they follow a later record,"
+                            + " and a group has one offset in each partition. The group gets them with a later --to. To get exactly the range, leave out --group.");
+        }
+    }
+
+    /** A reader that waits for new records may never end, so it tells now why it prints none. */
+    private void explainSilence() {
+        if (timeSearch.readsCommitted()) {
+            try {
+                PointOption.endOffsets(
+                        consumer, consumer.assignment(), new StartPoint.End(), timeSearch, this::tellHeldBack);
+            } catch (TimeoutException e) {
+                System.err.println(
+                        "millrace: A partition does not answer. 'millrace doctor' shows whether it has a leader.");
+            }
+        }
+    }
+
+    private void tellHeldBack(String notice) {
+        heldBack = true;
+        System.err.println("millrace: " + notice);
     }
 
     private ConsumerRecords<byte[], byte[]> poll() {
@@ -151,6 +199,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         List<TopicPartition> unread = partitions.stream()
                 .filter(partition -> committed.get(partition) == null)
                 .toList();
+        partitions.forEach(partition -> resumed.putIfAbsent(partition, committed.get(partition) != null));
         seekToStart(unread);
         withoutOffset.addAll(unread);
         rememberEndOffsets(partitions);
@@ -167,6 +216,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
         partitions.forEach(printed::remove);
         partitions.forEach(withoutOffset::remove);
         partitions.forEach(endOffsets::remove);
+        partitions.forEach(stopped::remove);
     }
 
     private List<String> firstTopics() {
@@ -298,7 +348,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     private void rememberEndOffsets(Collection<TopicPartition> partitions) {
         StartPoint to = selection.to();
         if (to != null) {
-            endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to, timeSearch));
+            endOffsets.putAll(PointOption.endOffsets(consumer, partitions, to, timeSearch, this::tellHeldBack));
         }
     }
 
@@ -319,6 +369,8 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
             printed.put(partition, new OffsetAndMetadata(records.getFirst().offset()));
         }
         long endOffset = endOffsets.getOrDefault(partition, Long.MAX_VALUE);
+        TimeRange selected = PointOption.times(selection.from(), selection.to());
+        TimeRange times = resumed.getOrDefault(partition, false) ? selected.withoutStart() : selected;
         ConsumerRecord<byte[], byte[]> last = null;
         try {
             for (ConsumerRecord<byte[], byte[]> next : records) {
@@ -329,7 +381,16 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
                     consumer.pause(List.of(partition));
                     return;
                 }
-                if (selection.filter().matches(next)) {
+                if (selection.inGroup() && times.endsBefore(next.timestamp())) {
+                    stopped.add(partition);
+                }
+                boolean matches =
+                        times.contains(next.timestamp()) && selection.filter().matches(next);
+                if (stopped.contains(partition)) {
+                    postponed += matches ? 1 : 0;
+                    continue;
+                }
+                if (matches) {
                     destination.accept(next);
                     remaining--;
                 }

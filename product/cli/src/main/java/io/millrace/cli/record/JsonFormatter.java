@@ -24,12 +24,24 @@ public final class JsonFormatter implements RecordFormatter {
 
     @Override
     public void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) {
+        write(consumed, null, out);
+    }
+
+    @Override
+    public void writeUncommitted(ConsumerRecord<byte[], byte[]> consumed, String state, Writer out) {
+        write(consumed, state, out);
+    }
+
+    private void write(ConsumerRecord<byte[], byte[]> consumed, @Nullable String transaction, Writer out) {
         // A failure must not leave half a line.
         DecodedBytes key = decoding == null ? null : decoding.decode(RecordPart.KEY, consumed);
         DecodedBytes value = decoding == null ? null : decoding.decode(RecordPart.VALUE, consumed);
         JsonText.write(out, json -> {
             json.writeStartObject();
             RecordText.writeFields(json, consumed.topic(), CommandDecoding.fields(consumed), key, value);
+            if (transaction != null) {
+                json.writeStringField("transaction", transaction);
+            }
             json.writeEndObject();
         });
     }

@@ -3,12 +3,14 @@ package io.millrace.cli.record;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
+import io.millrace.formats.TimeRange;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.OffsetAndTimestamp;
@@ -67,13 +69,36 @@ public final class PointOption {
         return starts;
     }
 
-    /** The offsets after the last records that {@code --to} includes. */
+    /** The timestamps that the two options select. */
+    public static TimeRange times(StartPoint from, @Nullable StartPoint to) {
+        return TimeRange.of(from.time(), to == null ? OptionalLong.empty() : to.time());
+    }
+
+    /**
+     * The offsets after the last records that {@code --to} can include. For a time, those are the ends: see {@link TimeRange}.
+     *
+     * @param heldBack is told if an open transaction keeps the reader from getting there
+     */
     public static Map<TopicPartition, Long> endOffsets(
+            Consumer<?, ?> consumer,
+            Collection<TopicPartition> partitions,
+            StartPoint to,
+            TimeSearch search,
+            OpenTransactions.Listener heldBack) {
+        if (!search.readsCommitted()) {
+            return ends(consumer, partitions, to, search);
+        }
+        try (var uncommitted = search.withUncommitted().openConsumer()) {
+            return OpenTransactions.stableEnds(consumer, ends(uncommitted, partitions, to, search), heldBack);
+        }
+    }
+
+    private static Map<TopicPartition, Long> ends(
             Consumer<?, ?> consumer, Collection<TopicPartition> partitions, StartPoint to, TimeSearch search) {
         if (to instanceof StartPoint.Offset last) {
             return refusingTime(last, find(consumer, partitions, new StartPoint.Offset(last.offset() + 1), search));
         }
-        return find(consumer, partitions, to, search);
+        return find(consumer, partitions, to instanceof StartPoint.Time ? new StartPoint.End() : to, search);
     }
 
     public static Map<TopicPartition, Long> offsets(

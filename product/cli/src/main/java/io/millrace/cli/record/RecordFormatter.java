@@ -12,6 +12,13 @@ public interface RecordFormatter {
     /** Writes the line without a newline. */
     void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException;
 
+    /** Writes the line of a record that is not committed, with the state of its transaction. */
+    default void writeUncommitted(ConsumerRecord<byte[], byte[]> consumed, String state, Writer out)
+            throws IOException {
+        out.write('[' + state + "] ");
+        write(consumed, out);
+    }
+
     /** Writes the line and a newline. */
     default void print(ConsumerRecord<byte[], byte[]> consumed, PrintWriter out) {
         try {

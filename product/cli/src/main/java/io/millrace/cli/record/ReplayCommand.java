@@ -17,7 +17,6 @@ import io.millrace.formats.registry.RecordPart;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.jspecify.annotations.Nullable;
@@ -78,7 +77,7 @@ public final class ReplayCommand extends ResultCommand {
             names = {"-g", "--group"},
             paramLabel = "GROUP",
             description =
-                    "Keep the position in this group: the next replay continues after all records that this one has read.")
+                    "Keep the position in this group: the next replay continues after all records that this one has read. Not with a filter.")
     @Nullable
     String group;
 
@@ -111,6 +110,11 @@ public final class ReplayCommand extends ResultCommand {
     }
 
     private int replay(CommandDecoding decoding) {
+        if (group != null && !filter.isEmpty()) {
+            throw CliException.usage(
+                    "--group cannot be combined with a filter, because the group would skip the other records for good."
+                            + " Leave out --group, and choose the records with --from and --to. Or leave out the filter.");
+        }
         filter.prepare(decoding);
         var selection = new ConsumeCommand.Selection(
                 TopicChoice.of(List.of(topic), null),
@@ -121,7 +125,7 @@ public final class ReplayCommand extends ResultCommand {
                 Long.MAX_VALUE,
                 PointOption.parse("--to", to));
         Map<String, Object> config = ConsumeCommand.consumerConfig(client, group);
-        config.putIfAbsent(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_committed");
+
         var progress = new ProgressLine(err(), !show && Terminal.isStderrTerminal());
         try (var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
                 var producer = new KafkaProducer<byte[], byte[]>(ProduceCommand.producerConfig(client, "all", "none"));
@@ -133,8 +137,10 @@ public final class ReplayCommand extends ResultCommand {
             var run = new ReplayRun(producer, partitioner, target, dryRun, progress);
             boolean complete;
             try {
-                complete =
-                        new ConsumeLoop(consumer, config, selection, show ? shown(run, decoding) : run, client).run();
+                var loop = new ConsumeLoop(consumer, config, selection, show ? shown(run, decoding) : run, client);
+                complete = loop.run() && !loop.wasHeldBack();
+                progress.erase();
+                filter.explainResult();
             } catch (CliException e) {
                 producer.flush();
                 progress.erase();
@@ -143,8 +149,6 @@ public final class ReplayCommand extends ResultCommand {
                 }
                 throw e;
             }
-            progress.erase();
-            filter.explainResult();
             report(run, complete);
             int exitCode = run.failure()
                     .map(failure -> FailureOutput.print(failure, commandLine()))

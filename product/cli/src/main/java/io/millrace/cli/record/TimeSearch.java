@@ -30,8 +30,16 @@ public record TimeSearch(Map<String, Object> consumerConfig, long timeoutMs) {
     }
 
     TimeSearch withUncommitted() {
+        return withIsolation("read_uncommitted");
+    }
+
+    TimeSearch withCommitted() {
+        return withIsolation("read_committed");
+    }
+
+    private TimeSearch withIsolation(String level) {
         Map<String, Object> config = new HashMap<>(consumerConfig);
-        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, "read_uncommitted");
+        config.put(ConsumerConfig.ISOLATION_LEVEL_CONFIG, level);
         return new TimeSearch(config, timeoutMs);
     }
 

@@ -72,7 +72,7 @@ record ContinuousRun(
                 tell("The query can run.");
             } else {
                 signal.onSignal(running::stop);
-                running.run();
+                running.run(Math.max(0, from.time().orElse(0)));
             }
             exitCode = ExitCode.DONE;
         } finally {

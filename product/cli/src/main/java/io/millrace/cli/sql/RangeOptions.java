@@ -6,6 +6,7 @@ import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.record.TimeSearch;
+import io.millrace.formats.TimeRange;
 import io.millrace.sql.Engine;
 import io.millrace.sql.FetchedRanges;
 import io.millrace.sql.Query;
@@ -55,7 +56,9 @@ final class RangeOptions {
                 List<TopicPartition> all = query.topics().stream()
                         .flatMap(topic -> partitions(consumer, topic).stream())
                         .toList();
-                Map<TopicPartition, Long> ends = PointOption.endOffsets(consumer, all, end, search);
+                Map<TopicPartition, Long> ends = PointOption.endOffsets(
+                        consumer, all, end, search, notice -> System.err.println("millrace: " + notice));
+                TimeRange times = PointOption.times(start, end);
                 for (TableUse table : query.tables()) {
                     Map<TopicPartition, Long> starts = PointOption.offsets(
                             consumer,
@@ -69,6 +72,7 @@ final class RangeOptions {
                             new FetchedRanges(
                                     starts,
                                     ends,
+                                    table.latest() ? times.withoutStart() : times,
                                     () -> new KafkaConsumer<>(config),
                                     Duration.ofMillis(client.timeoutMs()),
                                     engine::requireNotCancelled));

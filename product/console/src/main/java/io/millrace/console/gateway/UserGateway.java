@@ -33,9 +33,10 @@ import io.millrace.security.admission.Charge;
 import io.millrace.security.admission.Requester;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -44,11 +45,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -206,13 +209,27 @@ public final class UserGateway implements ConsoleView {
     }
 
     @Override
-    public ByteBuffer fetch(TopicPartition id, long offset, int maxBytes, boolean again) throws IOException {
+    public Map<TopicPartition, Long> stableEnds(Collection<TopicPartition> partitions) throws IOException {
+        Map<Integer, List<TopicPartition>> byLeader = new HashMap<>();
+        for (TopicPartition id : partitions) {
+            byLeader.computeIfAbsent(leader(id), _ -> new ArrayList<>()).add(id);
+        }
+        Map<TopicPartition, Long> ends = new HashMap<>();
+        for (var led : byLeader.entrySet()) {
+            ends.putAll(new RemoteLeaders(requests).stableEnds(led.getKey(), led.getValue()));
+        }
+        return ends;
+    }
+
+    @Override
+    public PartitionData fetch(TopicPartition id, long offset, int maxBytes, boolean again) throws IOException {
         require(AclOperation.READ, ResourceType.TOPIC, id.topic());
         int leader = leader(id);
         if (!again) {
             requests.requireByteQuota(ApiKeys.FETCH, leader);
         }
-        return new RemoteLeaders(requests).read(leader, id, offset, maxBytes, DOWNLOAD_WAIT_MS);
+        return new RemoteLeaders(requests)
+                .read(leader, id, offset, maxBytes, IsolationLevel.READ_COMMITTED, DOWNLOAD_WAIT_MS);
     }
 
     private int leader(TopicPartition id) throws IOException {

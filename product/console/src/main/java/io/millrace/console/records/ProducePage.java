@@ -105,7 +105,8 @@ public record ProducePage(ConsoleView view) {
             new RecordScan(view, visitor).run(new HashMap<>(Map.of(partition, new Range(offset, offset + 1))));
         }
         if (visitor.copy == null) {
-            throw new ConsoleException(partition + " has no record at offset " + offset + ". Read the topic again");
+            throw new ConsoleException(
+                    partition + " has no committed record at offset " + offset + ". Read the topic again");
         }
         return visitor.copy;
     }

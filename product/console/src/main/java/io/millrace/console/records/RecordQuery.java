@@ -1,5 +1,6 @@
 package io.millrace.console.records;
 
+import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
@@ -7,6 +8,7 @@ import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.RecordFields;
 import io.millrace.formats.RecordFilter;
+import io.millrace.formats.TimeRange;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.protocol.records.BatchMemory;
 import java.io.IOException;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Applies the text and the CEL filter of one request to records, and turns the matches into JSON. */
+/** Applies the times, the text and the CEL filter of one request to records, and turns the matches into JSON. */
 final class RecordQuery implements BatchMemory.RecordUse {
     static final long RESPONSE_BYTES_MAX = 4 << 20;
     static final Comparator<Match> OLDEST_FIRST =
@@ -37,6 +39,7 @@ final class RecordQuery implements BatchMemory.RecordUse {
     /** @param bytes its share of {@link #RESPONSE_BYTES_MAX} */
     record Match(long timestamp, long offset, long bytes, JsonObject json) {}
 
+    private final TimeRange times;
     private final TextFilter text;
     private final Optional<RecordFilter> filter;
     private final RecordView records;
@@ -51,12 +54,16 @@ final class RecordQuery implements BatchMemory.RecordUse {
      *
      * @throws IllegalArgumentException if the filter, a column or a decoder is invalid
      */
-    RecordQuery(ConsoleView view, ConsoleRequest request) {
+    RecordQuery(ConsoleView view, ConsoleRequest request) throws ConsoleException {
         RecordDecoding decoding = new RecordDecoding(
                 new SchemaCache(view.registry()),
                 request.find("keyDecoder").map(Decoding::named).orElse(Decoding.AUTO),
                 request.find("valueDecoder").map(Decoding::named).orElse(Decoding.AUTO));
         this.view = view;
+        boolean startsAtTime = request.find("from").filter("time"::equals).isPresent();
+        this.times = new TimeRange(
+                TimeRange.since(startsAtTime ? request.number("value", 0) : 0).fromMs(),
+                request.number("until", TimeRange.ALL.toMs()));
         this.text = new TextFilter(request.find("text").orElse(""), decoding);
         this.filter = request.find("filter").map(expression -> RecordFilter.compile(expression, decoding));
         this.records = new RecordView(decoding, request.flag("full") ? FULL_BYTES : PREVIEW_BYTES);
@@ -65,7 +72,9 @@ final class RecordQuery implements BatchMemory.RecordUse {
 
     /** @throws java.io.UncheckedIOException if the filter needs a schema that cannot be read, or if the user's share of memory has no room */
     Optional<Match> match(int partition, Record entry) {
-        if (!text.matches(entry) || (filter.isPresent() && !filter.get().matches(RecordFields.of(partition, entry)))) {
+        if (!times.contains(entry.timestamp())
+                || !text.matches(entry)
+                || (filter.isPresent() && !filter.get().matches(RecordFields.of(partition, entry)))) {
             return Optional.empty();
         }
         long headerBytes = (long) HEADER_OBJECT_BYTES * entry.headers().length;

@@ -5,17 +5,19 @@ import io.millrace.broker.activity.DamageRow;
 import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.network.user.ThrottledException;
+import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.records.FetchedBatches;
 import io.millrace.protocol.records.FetchedBatches.Visitor;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.record.internal.Record;
 
-/** Reads partitions forwards in turn, until its visitor has enough, or the time or the user's quota is used up. Used once, by one thread. */
+/** Reads the committed records of partitions forwards in turn, until its visitor has enough, or the time or the user's quota is used up. Used once, by one thread. */
 final class RecordScan implements Visitor {
     /** Fetches start small and grow, so that a single record costs little of the user's quota. */
     private static final int FETCH_BYTES_MIN = 16 << 10;
@@ -65,7 +67,7 @@ final class RecordScan implements Visitor {
 
     /** Returns the offset to continue at. */
     private long read(TopicPartition partition, long from, long end) throws IOException {
-        ByteBuffer page;
+        PartitionData page;
         try {
             page = view.fetch(partition, from, fetchBytes, false);
         } catch (ThrottledException e) {
@@ -80,7 +82,10 @@ final class RecordScan implements Visitor {
         fetchBytes = Math.min(FETCH_BYTES_MAX, 2 * fetchBytes);
         FetchedBatches batches = new FetchedBatches(partition.partition(), from, end, this);
         try {
-            batches.read(page, List.of(), (offset, size) -> view.fetch(partition, offset, size, true));
+            batches.read(
+                    LeaderClient.records(page),
+                    Objects.requireNonNullElse(page.abortedTransactions(), List.of()),
+                    (offset, size) -> LeaderClient.records(view.fetch(partition, offset, size, true)));
         } catch (FetchedBatches.DamageException e) {
             return endAtDamage(partition, batches.nextOffset(), e);
         }

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
@@ -35,7 +36,9 @@ public record RecordsPage(ConsoleView view) {
     public JsonObject read(ConsoleRequest request) throws ConsoleException, IOException {
         List<TopicPartition> partitions = partitions(request);
         int limit = Math.clamp(request.number("limit", RECORDS_DEFAULT), 1, RECORDS_MAX);
-        Map<TopicPartition, Range> unread = unread(request, partitions, limit);
+        Map<TopicPartition, Range> logs = view.ranges(partitions);
+        Map<TopicPartition, Range> stable = stable(logs);
+        Map<TopicPartition, Range> unread = unread(request, stable, limit);
         try {
             RecordQuery query = new RecordQuery(view, request);
             JsonObject found = request.flag("backwards")
@@ -46,12 +49,27 @@ public record RecordsPage(ConsoleView view) {
                             unread.values().stream()
                                     .mapToLong(range -> Math.max(0, range.end() - range.start()))
                                     .sum())
+                    .put(
+                            "heldBack",
+                            stable.entrySet().stream()
+                                    .filter(log -> !log.getValue().equals(logs.get(log.getKey())))
+                                    .count())
                     .put("unavailable", partitions.size() - unread.size());
         } catch (IllegalArgumentException invalidFilter) {
             throw new ConsoleException(String.valueOf(invalidFilter.getMessage()));
         } catch (UncheckedIOException withoutSchemaOrMemory) {
             throw withoutSchemaOrMemory.getCause();
         }
+    }
+
+    /** Ends each log before its first open transaction. */
+    private Map<TopicPartition, Range> stable(Map<TopicPartition, Range> logs) throws IOException {
+        Map<TopicPartition, Range> stable = new HashMap<>();
+        view.stableEnds(logs.keySet()).forEach((id, end) -> {
+            Range log = Objects.requireNonNull(logs.get(id));
+            stable.put(id, new Range(log.start(), Math.min(log.end(), Math.max(log.start(), end))));
+        });
+        return stable;
     }
 
     private JsonObject forwards(ConsoleRequest request, RecordQuery query, Map<TopicPartition, Range> unread, int limit)
@@ -93,7 +111,7 @@ public record RecordsPage(ConsoleView view) {
     }
 
     /** A search keeps the end offsets of its first request, so that it ends although the topic grows. */
-    private Map<TopicPartition, Range> unread(ConsoleRequest request, List<TopicPartition> partitions, int limit)
+    private Map<TopicPartition, Range> unread(ConsoleRequest request, Map<TopicPartition, Range> logs, int limit)
             throws ConsoleException, IOException {
         Map<Integer, Range> cursor = new HashMap<>();
         POSITION.matcher(request.find("at").orElse(""))
@@ -103,7 +121,7 @@ public record RecordsPage(ConsoleView view) {
                         new Range(Long.parseLong(at.group(2)), Long.parseLong(at.group(3)))));
         boolean live = request.find("from").orElse("").equals("live");
         Map<TopicPartition, Range> unread = new TreeMap<>(Comparator.comparingInt(TopicPartition::partition));
-        for (var available : view.ranges(partitions).entrySet()) {
+        for (var available : logs.entrySet()) {
             TopicPartition id = available.getKey();
             Range log = available.getValue();
             Range before = cursor.get(id.partition());
@@ -133,8 +151,7 @@ public record RecordsPage(ConsoleView view) {
     /** Backwards, an offset names the last record and not the first. */
     private Range requested(ConsoleRequest request, TopicPartition id, Range log, int limit)
             throws ConsoleException, IOException {
-        long untilMs = request.number("until", -1);
-        long end = untilMs < 0 ? log.end() : view.offsetAt(id, untilMs);
+        long end = log.end();
         return switch (request.flag("backwards") ? request.find("from").orElse("newest") : "") {
             case "newest" -> new Range(log.start(), end);
             case "offset" -> new Range(log.start(), Math.clamp(request.number("value", end), -1, end - 1) + 1);

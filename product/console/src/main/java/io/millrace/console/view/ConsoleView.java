@@ -17,7 +17,6 @@ import io.millrace.network.user.ThrottledException;
 import io.millrace.protocol.connector.ConnectTopics;
 import io.millrace.protocol.operation.OperationClient;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +30,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.ResourceType;
@@ -122,6 +122,9 @@ public interface ConsoleView {
     /** Finds where partitions of one topic start and end. Those whose leader does not answer are missing. */
     Map<TopicPartition, Range> ranges(List<TopicPartition> partitions);
 
+    /** Finds the last stable offsets. Partitions with an error are missing. */
+    Map<TopicPartition, Long> stableEnds(Collection<TopicPartition> partitions) throws IOException;
+
     /** Finds the first record that is not older than a timestamp, or else the end of the partition. */
     long offsetAt(TopicPartition id, long timestampMs) throws IOException;
 
@@ -130,12 +133,12 @@ public interface ConsoleView {
     }
 
     /**
-     * Fetches at most so many bytes, from the batch that contains an offset. The last batch may be incomplete, also if it is the first.
+     * Fetches at most so many bytes below the last stable offset, from the batch that contains an offset. The last batch may be incomplete, also if it is the first.
      *
      * @param again whether this completes such a first batch. That counts for the quota but is not refused, or it could never be read
      * @throws ThrottledException if the user has to wait for the quota of the leader
      */
-    ByteBuffer fetch(TopicPartition id, long offset, int maxBytes, boolean again) throws IOException;
+    PartitionData fetch(TopicPartition id, long offset, int maxBytes, boolean again) throws IOException;
 
     // ---- metadata
 

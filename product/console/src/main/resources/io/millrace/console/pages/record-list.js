@@ -112,7 +112,7 @@ export class RecordList {
   }
 
   /** @param {Reads['records']} answer @param {boolean} hasNew @param {boolean} live */
-  #advance({ at, window, scanned, left, unavailable, warning, records }, hasNew, live) {
+  #advance({ at, window, scanned, left, unavailable, heldBack, warning, records }, hasNew, live) {
     const flawed = records.flatMap(record => [record.value, record.key]).find(part => part?.problem);
     if (warning || flawed) {
       show(this.#warning, warning ?? `Some records are ${flawed?.format === 'binary' ? 'shown as bytes' : 'ambiguous'}: ${flawed?.problem}`);
@@ -122,7 +122,8 @@ export class RecordList {
     this.#scanned += scanned;
     const dropped = this.#found > this.#records.length;
     show(this.#status, `${number(this.#found)} found, ${number(this.#scanned)} read`, left > 0 && `, ${number(left)} left`,
-      dropped && `. The last ${number(ROWS_MAX)} are shown`);
+      dropped && `. The last ${number(ROWS_MAX)} are shown`,
+      heldBack > 0 && `. An open transaction holds back newer records in ${plural(heldBack, 'partition')}`);
     show(this.#progress, !live && left > 0 && bar(this.#scanned / (this.#scanned + left), 'Progress of the search'));
     if (unavailable) this.fail(`The result is incomplete: no leader answers for ${plural(unavailable, 'partition')}.`);
     if (hasNew || !this.#records.length) this.#draw(live ? 'Waiting for new records…' : 'Searching…');

@@ -53,6 +53,9 @@ final class CursorReader {
     /** Those of them that have failed in the latest call. */
     private final BitSet failed = new BitSet();
 
+    /** The partitions that were read up to an open transaction. */
+    private final BitSet heldBack = new BitSet();
+
     private TopicImage topic;
     private ReadCursor cursor;
     private @Nullable IOException problem;
@@ -125,7 +128,6 @@ final class CursorReader {
             cursor.confirm(partition, leaders.leaderEpoch(partition));
         });
         if (from instanceof StartPoint.Time(long ms)) {
-            // ListOffsets also finds aborted records, and markers with the time of their commit.
             cursor.searchFor(ms);
         }
         return cursor;
@@ -138,6 +140,10 @@ final class CursorReader {
     /** Whether another call can read on at once. */
     boolean hasMore() {
         return readable().findAny().isPresent();
+    }
+
+    boolean isHeldBack() {
+        return !heldBack.isEmpty();
     }
 
     /** The reason why the latest call has left out a partition. */
@@ -208,13 +214,10 @@ final class CursorReader {
         return JsonNodeFactory.instance.objectNode().put("reason", reason).put("message", message);
     }
 
-    /** A search by time goes on in the records that an open transaction holds back. */
     private void reachEnd(PartitionData data) {
         int partition = data.partitionIndex();
         unread.clear(partition);
-        if (cursor.offset(partition) >= data.highWatermark()) {
-            cursor.endSearch(partition);
-        }
+        heldBack.set(partition, Math.max(cursor.offset(partition), data.lastStableOffset()) < data.highWatermark());
     }
 
     private void fail(int partition, IOException failure) {
@@ -364,7 +367,7 @@ final class CursorReader {
         @Override
         public boolean visit(int partition, Record entry) {
             RecordFields fields = RecordFields.of(partition, entry);
-            ChargedBytes json = cursor.admit(partition, entry.timestamp()) && query.matches(fields)
+            ChargedBytes json = cursor.times().contains(entry.timestamp()) && query.matches(fields)
                     ? query.printer().json(fields, Map.of())
                     : null;
             cursor.moveTo(partition, entry.offset() + 1);

@@ -87,6 +87,9 @@ final class PageRequest implements PollSteps.Task, CursorReader.Output {
                 .objectNode()
                 .put("cursor", read.cursor().text())
                 .put("more", read.hasMore() || problem.isPresent());
+        if (read.isHeldBack()) {
+            page.put("openTransaction", true);
+        }
         if (!gaps.isEmpty()) {
             page.set("gaps", gaps);
         }

@@ -1,6 +1,7 @@
 package io.millrace.rest.read;
 
 import com.google.common.base.Preconditions;
+import io.millrace.formats.TimeRange;
 import io.millrace.metadata.TopicImage;
 import io.millrace.rest.RestException;
 import io.millrace.rest.poll.TokenText;
@@ -38,7 +39,7 @@ final class ReadCursor {
 
     private final long topicId;
     private final int selection;
-    /** Twice the offset, plus 1 while the partition is searched for the timestamp. */
+    /** Twice the offset. The lowest bit is ignored, because cursors of version 1.2 use it. */
     private long[] positions;
 
     private int[] leaderEpochs;
@@ -200,7 +201,7 @@ final class ReadCursor {
     }
 
     void moveTo(int partition, long offset) {
-        positions[partition - first()] = (offset << 1) | (isSearched(partition) ? 1 : 0);
+        positions[partition - first()] = offset << 1;
     }
 
     /** The epoch of the leader that has last confirmed the offset. A later leader finds by it whether the log was truncated (KIP-320). */
@@ -212,26 +213,13 @@ final class ReadCursor {
         leaderEpochs[partition - first()] = leaderEpoch;
     }
 
-    /** Leaves out the records of each partition that come before the first with this timestamp or a later one. */
+    /** Leaves out the records that are older than this timestamp, also on all later pages. */
     void searchFor(long timestampMs) {
         searchedMs = timestampMs;
-        Arrays.setAll(positions, i -> positions[i] | 1);
     }
 
-    /** Returns false for a record that the search leaves out. Any other ends the search in its partition. */
-    boolean admit(int partition, long timestampMs) {
-        if (timestampMs >= searchedMs) {
-            endSearch(partition);
-        }
-        return !isSearched(partition);
-    }
-
-    void endSearch(int partition) {
-        positions[partition - first()] &= ~1L;
-    }
-
-    private boolean isSearched(int partition) {
-        return (positions[partition - first()] & 1) != 0;
+    TimeRange times() {
+        return TimeRange.since(searchedMs);
     }
 
     void turnTo(int partition) {

@@ -92,11 +92,12 @@ public final class ContinuousQuery {
         OutputTopic.prepare(clients, pipeline, rows, notices, true);
     }
 
-    public void run() {
+    /** @param fromMs the time of {@code --from}, or 0. The group keeps that of its first start, and leaves out older records */
+    public void run(long fromMs) {
         boolean isFirst = start.isFirst();
         OutputTopic.prepare(clients, pipeline, rows, notices, false);
         if (isFirst) {
-            start.commitFirst(from);
+            start.commitFirst(from, fromMs);
         }
         consumer.subscribe(List.of(pipeline.input()), new Assignments());
         Duration pause = POLL_TIMEOUT;

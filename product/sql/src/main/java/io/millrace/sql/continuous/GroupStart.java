@@ -1,5 +1,6 @@
 package io.millrace.sql.continuous;
 
+import io.millrace.formats.TimeRange;
 import io.millrace.sql.FetchedRanges;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
@@ -43,12 +44,12 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
     }
 
     /** Commits the start of all partitions. The coordinator refuses that once a process has joined, which has then committed its own. */
-    void commitFirst(Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from) {
-        long firstWindowMs = pipeline.windows() == null ? 0 : pipeline.windows().firstStartMs();
+    void commitFirst(Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from, long fromMs) {
+        long firstMs = pipeline.windows() == null ? fromMs : pipeline.windows().firstStartMs();
         Map<Integer, QueryCheckpoint> starts = new HashMap<>();
         from.apply(partitions(pipeline.input()))
                 .forEach((partition, offset) ->
-                        starts.put(partition.partition(), new QueryCheckpoint(offset, 0, firstWindowMs, offset, 0)));
+                        starts.put(partition.partition(), new QueryCheckpoint(offset, 0, firstMs, offset, 0)));
         try {
             ContinuousClients.await(clients.admin()
                     .alterConsumerGroupOffsets(
@@ -100,7 +101,7 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
         long nowMs = System.currentTimeMillis();
         long latestMs = -1;
         try (RecordSource.Cursor earlier =
-                new FetchedRanges(firsts, ends, clients::reader, LOOK_BACK_TIMEOUT, () -> {}).open()) {
+                new FetchedRanges(firsts, ends, TimeRange.ALL, clients::reader, LOOK_BACK_TIMEOUT, () -> {}).open()) {
             for (var entry = earlier.next(); entry != null; entry = earlier.next()) {
                 latestMs = entry.timestamp() > nowMs ? latestMs : Math.max(latestMs, entry.timestamp());
             }

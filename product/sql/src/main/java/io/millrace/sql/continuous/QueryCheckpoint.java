@@ -6,7 +6,7 @@ package io.millrace.sql.continuous;
  *
  * @param offset the first record whose result is not written yet
  * @param timeMs the time of the partition before that record
- * @param writtenUntilMs the end of the last window that was written
+ * @param writtenUntilMs the end of the last window that was written. Without windows, the time of {@code --from}, or 0
  * @param countedUntil the offset up to which {@code dropped} has counted
  * @param dropped the number of records that are in no window
  */

@@ -1,5 +1,6 @@
 package io.millrace.sql.continuous;
 
+import io.millrace.formats.TimeRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,10 +17,15 @@ final class RecordStage implements Stage {
     private final Map<Integer, QueryCheckpoint> reached = new HashMap<>();
     private final Map<Integer, Long> timesMs = new HashMap<>();
     private final BatchLimits limits = new BatchLimits();
+    private final long fromMs;
     private long heapBytes;
 
     RecordStage(RecordEvaluator evaluator, Map<Integer, QueryCheckpoint> starts) {
         this.evaluator = evaluator;
+        this.fromMs = starts.values().stream()
+                .mapToLong(QueryCheckpoint::writtenUntilMs)
+                .max()
+                .orElse(0);
         starts.forEach((partition, start) -> timesMs.put(partition, start.timeMs()));
     }
 
@@ -27,7 +33,11 @@ final class RecordStage implements Stage {
     public void add(ConsumerRecords<byte[], byte[]> records) {
         limits.polled(System.nanoTime());
         long nowMs = System.currentTimeMillis();
+        TimeRange times = TimeRange.since(fromMs);
         for (ConsumerRecord<byte[], byte[]> entry : records) {
+            if (!times.contains(entry.timestamp())) {
+                continue;
+            }
             collected.add(entry);
             heapBytes += Stage.heapBytes(entry);
             if (entry.timestamp() <= nowMs) {
@@ -36,7 +46,7 @@ final class RecordStage implements Stage {
         }
         records.nextOffsets().forEach((partition, next) -> {
             long timeMs = timesMs.getOrDefault(partition.partition(), 0L);
-            reached.put(partition.partition(), new QueryCheckpoint(next.offset(), timeMs, 0, next.offset(), 0));
+            reached.put(partition.partition(), new QueryCheckpoint(next.offset(), timeMs, fromMs, next.offset(), 0));
         });
     }
 

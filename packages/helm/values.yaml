@@ -95,7 +95,7 @@ singleSignOn:
   clientId: ''
   # A secret with client-secret, if the provider does not allow a public client.
   clientSecretName: ''
-  # The claim with the groups of a user, such as groups.
+  # The claim with the groups of a user, such as groups. A token without it is refused.
   groupsClaim: ''
 
 # Each list has the peers of a NetworkPolicy, such as a namespaceSelector. The pods of the release always reach the brokers.

@@ -353,4 +353,30 @@ class HelmTemplatesTest {
     private static JsonNode brokers(RenderedChart rendered) {
         return rendered.find("StatefulSet", "millrace");
     }
+
+    @Test
+    void onlyHelmGetsTheCheckBeforeARollback() throws Exception {
+        JsonNode job = chart.render("--set-json=global={\"StatefulSet\":{\"items\":[]}}")
+                .find("Job", "millrace-rollback");
+
+        assertThat(job.at("/metadata/annotations").toString()).contains("pre-rollback");
+        assertThat(RenderedChart.arguments(job)).endsWith("/etc/millrace/config/before-rollback.sh", "3");
+        assertThat(chart.render().all("Job")).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"echo 3 host:9092 running, 1", "echo 2 host:9092 running, 0", "exit 3, 0"})
+    void refusesOnlyARollbackThatStopsBrokersOfTheCluster(String status, int exitCode) throws Exception {
+        Path bin = Files.createDirectory(directory.resolve("bin"));
+        Files.writeString(bin.resolve("millrace"), "#!/bin/sh\n" + status);
+
+        try (var script = new ChildProcess(List.of(
+                "sh",
+                "-ec",
+                "chmod +x \"$0\"/*; PATH=$0:$PATH bash \"$1\" 3",
+                bin.toString(),
+                chart.directory + "/scripts/before-rollback.sh"))) {
+            assertThat(script.exitCode()).isEqualTo(exitCode);
+        }
+    }
 }

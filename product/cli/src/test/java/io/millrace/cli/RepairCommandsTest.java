@@ -131,4 +131,36 @@ class RepairCommandsTest {
             producer.close(Duration.ZERO);
         }
     }
+
+    @Test
+    void recoveryKeepsRecordsWhoseLongerRetentionIsLost(@TempDir Path older) throws Exception {
+        try (var broker = new LocalCluster(data, Map.of())) {
+            broker.run("topic create orders --partitions 1 --config retention.ms=3600000");
+            broker.run("topic create plain --partitions 1");
+        }
+        try (var files = Files.list(data.resolve("meta"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.copy(file, older.resolve(file.getFileName()));
+            }
+        }
+        try (var broker = new LocalCluster(data, Map.of())) {
+            broker.run("config set retention.ms=30d --topic orders");
+        }
+        Utils.delete(data.resolve("meta").toFile());
+        Files.move(older, data.resolve("meta"));
+
+        List<String> commands = OFFLINE.run("cluster recover --execute --data", data.toString())
+                .lines()
+                .filter(line -> line.startsWith("  millrace "))
+                .map(line -> line.substring("  millrace ".length()))
+                .toList();
+
+        try (var broker = new LocalCluster(data, Map.of())) {
+            assertThat(broker.run("config get retention.ms --topic orders")).contains("-1");
+            assertThat(broker.run("config get retention.ms --topic plain")).contains("-1");
+            commands.forEach(broker::run);
+            assertThat(broker.run("config get retention.ms --topic orders")).contains("3600000");
+            assertThat(broker.run("config get retention.ms --topic plain")).contains("604800000");
+        }
+    }
 }

@@ -9,12 +9,14 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.AgreedStore;
 import io.millrace.metadata.ratis.QuorumRecovery;
 import io.millrace.metadata.ratis.UpgradableMetadataLog;
+import io.millrace.metadata.witness.HeldRetention;
 import io.millrace.metadata.witness.StandaloneRecovery;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +41,8 @@ import picocli.CommandLine.Mixin;
               4. Start the others with --join HOST:PORT. They keep their ids and data.
 
             A single broker whose metadata is damaged, missing or an older copy continues
-            with what is intact. It keeps all logs; see 'millrace topic adopt'.\
+            with what is intact. It keeps all logs; see 'millrace topic adopt'. If changes
+            are lost, it turns retention off, and prints the commands that turn it on again.\
             """,
         footer = """
             Examples:
@@ -87,11 +90,33 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                 + image.users().size() + " user(s). ACLs are "
                 + (image.access().enforced() ? "" : "not ") + "enforced. It lacks "
                 + recovery.lostChanges() + " known version(s).\n"
-                + "Lost changes of users, ACLs and configuration are undone. An older, shorter retention applies again.\n"
+                + "Lost changes of users, ACLs and configuration are undone. audit-changes.log lists them: repeat each"
+                + " revocation before clients can connect.\n"
+                + heldRetention(recovery.heldRetention())
                 + laterPoints(image)
                 + (recovery.wasMember()
                         ? "This broker has belonged to a cluster. If that still exists, start the broker with --join instead.\n"
                         : "");
+    }
+
+    private static String heldRetention(List<HeldRetention.Setting> settings) {
+        return settings.isEmpty()
+                ? ""
+                : "Retention is turned off, because a lost change may have made it longer. Check these values, and put them back"
+                        + " before the disks are full:\n"
+                        + settings.stream()
+                                .map(setting -> "  " + command(setting) + '\n')
+                                .collect(Collectors.joining());
+    }
+
+    private static String command(HeldRetention.Setting setting) {
+        ConfigResource resource = setting.resource();
+        String option = resource.type() == ConfigResource.Type.TOPIC ? " --topic " : " --broker ";
+        return "millrace config "
+                + setting.value()
+                        .map(value -> "set " + setting.key() + '=' + value)
+                        .orElse("reset " + setting.key())
+                + (resource.name().isEmpty() ? "" : option + resource.name());
     }
 
     private void show(StandaloneRecovery recovery, boolean execute) {
@@ -114,7 +139,11 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                 "topics",
                 image.topics().size(),
                 "lostVersions",
-                recovery.lostChanges());
+                recovery.lostChanges(),
+                "restoreRetention",
+                recovery.heldRetention().stream()
+                        .map(ClusterRecoverCommand::command)
+                        .toList());
     }
 
     private static String findings(QuorumRecovery recovery, RecoveryPlan plan, boolean isDone) {

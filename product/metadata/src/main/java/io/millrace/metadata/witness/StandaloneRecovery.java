@@ -7,6 +7,7 @@ import io.millrace.metadata.local.LocalLogSalvage;
 import io.millrace.metadata.local.NodeIdentity;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
@@ -17,8 +18,14 @@ import org.apache.kafka.common.Uuid;
  * @param image the metadata that is left
  * @param lostChanges at least this many commands are missing in it
  * @param wasMember whether the broker has belonged to a cluster of several, which may still have the metadata
+ * @param heldRetention the settings that the recovery replaces by -1
  */
-public record StandaloneRecovery(NodeIdentity identity, ClusterImage image, long lostChanges, boolean wasMember) {
+public record StandaloneRecovery(
+        NodeIdentity identity,
+        ClusterImage image,
+        long lostChanges,
+        boolean wasMember,
+        List<HeldRetention.Setting> heldRetention) {
     /** Whether a stand-alone broker has used the directory, as far as its files tell. */
     public static boolean appliesTo(Path metaDirectory) throws IOException {
         return !ClusterFile.exists(metaDirectory)
@@ -41,10 +48,13 @@ public record StandaloneRecovery(NodeIdentity identity, ClusterImage image, long
             identity.requireCluster(image);
             MetadataWitness witness = MetadataWitness.of(metaDirectory, identity);
             long lastVersion = Math.max(witness.version(), remains.lastVersion());
-            var recovery =
-                    new StandaloneRecovery(identity, image, lastVersion - remains.intactCommands(), witness.isMember());
+            long lost = lastVersion - remains.intactCommands();
+            HeldRetention held = lost > 0 && !image.topics().isEmpty()
+                    ? HeldRetention.of(image)
+                    : new HeldRetention(image, List.of());
+            var recovery = new StandaloneRecovery(identity, image, lost, witness.isMember(), held.replaced());
             if (execute) {
-                log.replace(QuorumRecoveryImage.ofStandalone(image, lastVersion));
+                log.replace(QuorumRecoveryImage.ofStandalone(held.image(), lastVersion));
                 identity.write(metaDirectory);
                 witness.setMember(false);
             }

@@ -100,7 +100,7 @@ class ApplyCommandsTest {
                 queues:
                   a.workers: {topic: a.jobs, attempts: 5, lock: 1m}
                 acls:
-                  - {principal: Group:a.team, role: reader, prefix: a.}
+                  - {principal: Group:a.team, role: reader, prefix: a., group: a.*}
                 userGroups:
                   a.team: [bob]
                 quotas:

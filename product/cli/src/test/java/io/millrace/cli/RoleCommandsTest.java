@@ -197,7 +197,8 @@ class RoleCommandsTest {
     void rolesGrantWhatTheReleasedVersionHasGranted() {
         for (AclRole role : AclRole.values()) {
             String name = AclText.word(role);
-            root.run("acl add --user new-" + name + " --role " + name + " --prefix t.");
+            root.run("acl add --user new-" + name + " --role " + name + " --prefix t."
+                    + (role == AclRole.READER ? " --group t.*" : ""));
 
             assertThat(root.run("acl list --json --user new-" + name).replace("new-", ""))
                     .isEqualTo(root.run("acl list --json --user " + name));
@@ -207,7 +208,7 @@ class RoleCommandsTest {
     @Test
     void readerAndWriterTogetherRunAQuery() throws Exception {
         InProcessCommands both = createUser("both");
-        root.run("acl add --user both --role reader --prefix t.");
+        root.run("acl add --user both --role reader --prefix t. --group t.*");
         root.run("acl add --user both --role writer --prefix t.");
         root.run("topic create t.both");
 
@@ -251,7 +252,7 @@ class RoleCommandsTest {
         root.run("acl add" + grant + "t.*");
         root.run("acl add" + grant + "shop.*");
 
-        assertThat(root.run("acl remove" + grant + "shop.*"))
+        assertThat(root.run(ExitCode.FAILED, "acl remove" + grant + "shop.*"))
                 .contains("read on topic shop.*", "stays on group analysts.*", "needed for topic t.*");
         assertThat(analyst.run("consume t.in --group analysts.a --from beginning --count 1"))
                 .contains("4711");

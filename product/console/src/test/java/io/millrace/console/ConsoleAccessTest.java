@@ -245,4 +245,19 @@ class ConsoleAccessTest {
                 .contains("controller_mutation_rate");
         assertThat(user.get("topic-names")).doesNotContain("creator-2");
     }
+
+    @Test
+    void nameThatEndsWithAnAsteriskIsAPrefix() throws Exception {
+        String acl =
+                "{'principal':'User:temp','type':'TOPIC','name':'%s','pattern':'%s','operation':'READ','permission':'DENY'}";
+
+        admin.post("add-acl", acl.formatted("hr.*", "LITERAL"));
+        admin.post("add-acl", acl.formatted("hr.*", "PREFIXED"));
+
+        assertThat(admin.get("acls?search=User:temp"))
+                .containsOnlyOnce("'name':'hr.'")
+                .contains("'pattern':'PREFIXED'")
+                .doesNotContain("LITERAL");
+        assertThat(admin.send("add-acl", acl.formatted("hr.*.pay", "LITERAL"))).contains("would protect nothing");
+    }
 }

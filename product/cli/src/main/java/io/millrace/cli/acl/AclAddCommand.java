@@ -1,18 +1,14 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.cli.command.CliException;
 import io.millrace.migration.admin.SuperUsers;
+import io.millrace.security.acl.AclPatterns;
 import java.util.List;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AccessControlEntryFilter;
 import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclBindingFilter;
-import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -40,16 +36,10 @@ final class AclAddCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         List<AclBinding> acls = options.requireAcls(deny ? AclPermissionType.DENY : AclPermissionType.ALLOW);
+        requireAsMeant(acls);
         Set<String> before = SuperUsers.of(admin);
         await(admin.createAcls(acls).all());
         warnOfUnusedPrincipal(admin, options.requirePrincipal());
-        if (options.role == AclRole.READER || options.role == AclRole.OWNER) {
-            acls.stream()
-                    .map(AclBinding::pattern)
-                    .filter(pattern -> pattern.resourceType() == ResourceType.GROUP)
-                    .distinct()
-                    .forEach(groups -> warnOfOwnedGroups(admin, groups));
-        }
         if (json) {
             AclText.sorted(acls).forEach(acl -> printJson(AclText.json(acl)));
             return;
@@ -61,27 +51,14 @@ final class AclAddCommand extends AdminCommand {
         }
     }
 
-    /** Read on a group changes its progress, which few expect of a reader from another team. Either role can come first. */
-    private void warnOfOwnedGroups(Admin admin, ResourcePattern groups) {
-        List<AclBinding> acls = AclText.sorted(
-                await(admin.describeAcls(new AclBindingFilter(groups.toFilter(), AccessControlEntryFilter.ANY))
-                        .values()));
-        List<String> owners = allowed(acls, AclOperation.ALL);
-        allowed(acls, AclOperation.READ).stream()
-                .filter(reader -> !owners.isEmpty() && !owners.contains(reader))
-                .filter(reader -> options.role == AclRole.OWNER || reader.equals(options.requirePrincipal()))
-                .findFirst()
-                .ifPresent(reader -> warn(reader + " can also move the offsets and take the jobs of "
-                        + AclText.resource(groups) + ", which " + owners.getFirst()
-                        + " owns. If it is another team, take its role away with 'acl remove', and give it groups of its own:"
-                        + " --role reader --topic 'PREFIX*' --group 'TEAM*'."));
-    }
-
-    private static List<String> allowed(List<AclBinding> acls, AclOperation operation) {
-        return acls.stream()
-                .map(AclBinding::entry)
-                .filter(entry -> entry.operation() == operation && entry.permissionType() == AclPermissionType.ALLOW)
-                .map(AccessControlEntry::principal)
-                .toList();
+    private void requireAsMeant(List<AclBinding> acls) {
+        acls.forEach(acl -> AclPatterns.refusal(acl).ifPresent(reason -> {
+            throw CliException.usage(reason);
+        }));
+        if (options.role != null && options.prefix != null && options.role.lacksGroups(options.resources())) {
+            throw CliException.usage(
+                    "Which consumer groups may the reader use? It can move their offsets and take their jobs."
+                            + " Add --group with the prefix of the reader's own team, such as --group 'analysts.*'.");
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.cli.acl;
 
 import io.millrace.cli.command.CliException;
+import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -65,7 +66,8 @@ final class AclOptions {
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "With --role: the topics, groups, transactional ids and subjects whose names begin so.")
+            description = "With --role: the topics, groups, transactional ids and subjects whose names begin so."
+                    + " A reader gets only the groups that --group names.")
     @Nullable
     String prefix;
 
@@ -128,10 +130,10 @@ final class AclOptions {
 
     List<ResourcePattern> resources() {
         List<ResourcePattern> resources = new ArrayList<>();
-        topics.forEach(name -> resources.add(AclText.pattern(ResourceType.TOPIC, name)));
-        groups.forEach(name -> resources.add(AclText.pattern(ResourceType.GROUP, name)));
-        transactionalIds.forEach(name -> resources.add(AclText.pattern(ResourceType.TRANSACTIONAL_ID, name)));
-        subjects.forEach(name -> resources.add(AclText.pattern(ResourceType.TOPIC, SubjectAcls.PREFIX + name)));
+        topics.forEach(name -> resources.add(AclPatterns.of(ResourceType.TOPIC, name)));
+        groups.forEach(name -> resources.add(AclPatterns.of(ResourceType.GROUP, name)));
+        transactionalIds.forEach(name -> resources.add(AclPatterns.of(ResourceType.TRANSACTIONAL_ID, name)));
+        subjects.forEach(name -> resources.add(AclPatterns.of(ResourceType.TOPIC, SubjectAcls.PREFIX + name)));
         if (cluster) {
             resources.add(new ResourcePattern(ResourceType.CLUSTER, Resource.CLUSTER_NAME, PatternType.LITERAL));
         }
@@ -144,7 +146,7 @@ final class AclOptions {
             if (permission == AclPermissionType.DENY) {
                 throw CliException.usage("A role only allows. With --deny, give operations such as --read.");
             }
-            return requireRole(role);
+            return requireRole(role, role::granted);
         }
         requireNoPrefix();
         List<AclOperation> operations = requireOperations();
@@ -158,7 +160,12 @@ final class AclOptions {
         }
     }
 
+    /** The ACLs to list or remove for a role. They include a reader's groups of the prefix, which clusters have from earlier releases. */
     List<AclBinding> requireRole(AclRole chosen) {
+        return requireRole(chosen, chosen::resources);
+    }
+
+    private List<AclBinding> requireRole(AclRole chosen, Function<String, List<ResourcePattern>> ofPrefix) {
         if (!operations().isEmpty()) {
             throw CliException.usage("Give either --role or operations such as --read.");
         }
@@ -175,7 +182,7 @@ final class AclOptions {
         }
         Set<ResourcePattern> resources = new LinkedHashSet<>(resources());
         if (prefix != null) {
-            resources.addAll(chosen.resources(prefix));
+            resources.addAll(ofPrefix.apply(prefix));
         }
         return acls(resources, chosen::operations, AclPermissionType.ALLOW);
     }

@@ -15,7 +15,6 @@ import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourcePatternFilter;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +22,8 @@ import picocli.CommandLine.Mixin;
 /** {@code millrace acl remove}. */
 @Command(name = "remove", header = "Remove ACLs.", description = """
             Removes every ACL that matches all the options given, and shows them. With --role,
-            those ACLs stay that the user needs for another role, or for other topics.\
+            those ACLs stay that the user needs for another role, or for other topics.
+            If the role stays on a resource for other topics, the exit code is 1.\
             """, footer = """
         Examples:
           millrace acl remove --user ann --topic 'orders*' --write
@@ -55,7 +55,7 @@ final class AclRemoveCommand extends AdminCommand {
         for (AclBinding acl : AclText.sorted(removed)) {
             printTextOrJson("Removed " + AclText.line(acl) + "\n", AclText.json(acl));
         }
-        ofRole.ifPresent(removal -> removal.kept().forEach(this::warnOfKept));
+        ofRole.ifPresent(AclRemoveCommand::requireNoneKept);
         if (removed.isEmpty()) {
             throw noMatch();
         }
@@ -91,9 +91,16 @@ final class AclRemoveCommand extends AdminCommand {
                         .values()));
     }
 
-    private void warnOfKept(ResourcePattern resource, List<ResourcePattern> topics) {
-        warn("The role stays on " + AclText.resource(resource) + ", because it may be needed for "
-                + Amounts.firstOf(topics.stream().map(AclText::resource).toList(), NAMED_MAX)
-                + ". To remove it there too, run the command with only that resource.");
+    /** The other ACLs are removed first, so that a revocation takes effect as far as it is certain. */
+    private static void requireNoneKept(RoleRemoval removal) {
+        if (removal.kept().isEmpty()) {
+            return;
+        }
+        var text = new StringJoiner(" ");
+        removal.kept()
+                .forEach((resource, topics) -> text.add("The role stays on " + AclText.resource(resource)
+                        + ", because it may be needed for "
+                        + Amounts.firstOf(topics.stream().map(AclText::resource).toList(), NAMED_MAX) + '.'));
+        throw CliException.failed(text + " To remove it there too, run the command with only that resource.");
     }
 }

@@ -7,6 +7,7 @@ import static org.apache.kafka.common.acl.AclOperation.READ;
 import static org.apache.kafka.common.acl.AclOperation.WRITE;
 
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,17 +38,32 @@ public enum AclRole {
         };
     }
 
+    /**
+     * The resources that a prefix grants. A reader gets no consumer groups: Read on a group also moves its offsets and takes its jobs, and
+     * the groups of a prefix are those of the team that owns it.
+     */
+    public List<ResourcePattern> granted(String prefix) {
+        return resources(prefix).stream()
+                .filter(resource -> this != READER || resource.resourceType() != ResourceType.GROUP)
+                .toList();
+    }
+
+    /** Whether a grant with a prefix and these further resources would leave a reader unable to consume in a group. */
+    public boolean lacksGroups(List<ResourcePattern> named) {
+        return this == READER && named.stream().noneMatch(resource -> resource.resourceType() == ResourceType.GROUP);
+    }
+
     /** The resources whose names begin with a prefix. An owner also gets the topics that {@code queue create} chooses for dead letters, and their subjects. */
     public List<ResourcePattern> resources(String prefix) {
         String names = prefix.endsWith("*") ? prefix : prefix + '*';
         List<ResourcePattern> resources = new ArrayList<>(List.of(
-                AclText.pattern(ResourceType.TOPIC, names),
-                AclText.pattern(ResourceType.GROUP, names),
-                AclText.pattern(ResourceType.TRANSACTIONAL_ID, names),
-                AclText.pattern(ResourceType.TOPIC, SubjectAcls.PREFIX + names)));
+                AclPatterns.of(ResourceType.TOPIC, names),
+                AclPatterns.of(ResourceType.GROUP, names),
+                AclPatterns.of(ResourceType.TRANSACTIONAL_ID, names),
+                AclPatterns.of(ResourceType.TOPIC, SubjectAcls.PREFIX + names)));
         if (this == OWNER) {
-            resources.add(AclText.pattern(ResourceType.TOPIC, TeamLimits.DEAD_LETTERS + names));
-            resources.add(AclText.pattern(ResourceType.TOPIC, SubjectAcls.PREFIX + TeamLimits.DEAD_LETTERS + names));
+            resources.add(AclPatterns.of(ResourceType.TOPIC, TeamLimits.DEAD_LETTERS + names));
+            resources.add(AclPatterns.of(ResourceType.TOPIC, SubjectAcls.PREFIX + TeamLimits.DEAD_LETTERS + names));
         }
         return resources;
     }

@@ -2,6 +2,7 @@ package io.millrace.cli.acl;
 
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
+import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;
 import java.util.Collection;
 import java.util.Comparator;
@@ -57,16 +58,8 @@ public final class AclText {
     public static String resource(ResourcePattern pattern) {
         return pattern.resourceType() == ResourceType.CLUSTER
                 ? "cluster"
-                : type(pattern) + " " + name(pattern) + (pattern.patternType() == PatternType.PREFIXED ? "*" : "");
-    }
-
-    /** Reads a name, which stands for a prefix if it ends with an asterisk. */
-    public static ResourcePattern pattern(ResourceType type, String name) {
-        boolean isPrefix = name.endsWith("*") && !name.equals("*");
-        return new ResourcePattern(
-                type,
-                isPrefix ? name.substring(0, name.length() - 1) : name,
-                isPrefix ? PatternType.PREFIXED : PatternType.LITERAL);
+                : type(pattern) + " " + name(pattern) + (pattern.patternType() == PatternType.PREFIXED ? "*" : "")
+                        + (AclPatterns.hasPlainAsterisk(pattern) ? " (no wildcard)" : "");
     }
 
     public static Optional<String> subject(ResourcePattern pattern) {

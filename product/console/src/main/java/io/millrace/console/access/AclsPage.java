@@ -5,11 +5,13 @@ import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
 import io.millrace.protocol.operation.UserGroupsReport;
+import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.Principals;
 import io.millrace.security.acl.SubjectAcls;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -38,7 +40,11 @@ public record AclsPage(ConsoleView view) {
                         || request.finds(acl.pattern().name()))
                 .sorted(Comparator.comparing((AclBinding acl) -> acl.entry().principal())
                         .thenComparing(AclBinding::toString))
-                .map(acl -> json(acl).put("warning", warnings.apply(acl.entry().principal())))
+                .map(acl -> json(acl)
+                        .put(
+                                "warning",
+                                AclPatterns.warning(acl.pattern())
+                                        .orElse(warnings.apply(acl.entry().principal()))))
                 .toList();
         return JsonObject.of(rows).put("enforced", view.enforcesAcls());
     }
@@ -67,7 +73,7 @@ public record AclsPage(ConsoleView view) {
     }
 
     public JsonObject add(ConsoleRequest request) throws ConsoleException, IOException {
-        var create = new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(binding(request))));
+        var create = new CreateAclsRequestData().setCreations(List.of(CreateAclsRequest.aclCreation(entered(request))));
         var result = view.send(VERSION, create, new CreateAclsResponseData())
                 .results()
                 .getFirst();
@@ -86,9 +92,23 @@ public record AclsPage(ConsoleView view) {
         return new JsonObject();
     }
 
+    /** The ACL that a user has entered: as in commands, a name that ends with an asterisk is a prefix, whatever pattern is chosen. */
+    private static AclBinding entered(ConsoleRequest request) throws ConsoleException {
+        AclBinding exact = binding(request);
+        String name = exact.pattern().name();
+        AclBinding acl = name.endsWith(ResourcePattern.WILDCARD_RESOURCE)
+                ? new AclBinding(AclPatterns.of(exact.pattern().resourceType(), name), exact.entry())
+                : exact;
+        Optional<String> refusal = AclPatterns.refusal(acl);
+        if (refusal.isPresent()) {
+            throw new ConsoleException(refusal.get());
+        }
+        return acl;
+    }
+
     private static ResourcePattern subjects(String name, PatternType pattern) {
         return name.equals(ResourcePattern.WILDCARD_RESOURCE)
-                ? new ResourcePattern(ResourceType.TOPIC, SubjectAcls.PREFIX, PatternType.PREFIXED)
+                ? AclPatterns.of(ResourceType.TOPIC, SubjectAcls.PREFIX + name)
                 : new ResourcePattern(ResourceType.TOPIC, SubjectAcls.PREFIX + name, pattern);
     }
 

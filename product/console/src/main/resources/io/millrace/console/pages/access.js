@@ -84,7 +84,7 @@ function addAcl() {
       input('User (* for all) or Group:NAME', 'user', { required: true }), input('Host', 'host', { value: '*' }),
       choice('Permission', 'permission', ['ALLOW', 'DENY']), choice('Operation', 'operation', OPERATIONS),
       choice('Resource type', 'type', RESOURCES), choice('Pattern', 'pattern', ['LITERAL', 'PREFIXED'])),
-    input('Resource name', 'name', { placeholder: '* for all; empty for the cluster' }),
+    input('Resource name', 'name', { placeholder: '* for all; hr.* for a prefix; empty for the cluster' }),
     note('The first ACL of a cluster makes you a super user, and restricts all other users to their ACLs.'),
   ], 'Add', async ({ user, ...values }, status) => {
     const { warning } = await post('add-acl', { ...values, principal: /^(User|Group):/.test(user) ? user : `User:${user}` });

@@ -1,5 +1,6 @@
 package io.millrace.security.acl;
 
+import io.millrace.metadata.InternalTopics;
 import io.millrace.protocol.connector.ConnectTopics;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,7 +57,7 @@ public final class AclIndex {
             AclOperation operation,
             ResourceType type,
             String name) {
-        Decider decider = new Decider(host, operation, isOfConnect(type, name));
+        Decider decider = new Decider(host, operation, requiredPrefix(operation, type, name));
         patterns(principal, type).forEachMatching(name, decider);
         if (decider.denied == null) {
             patterns(everybody(principal), type).forEachMatching(name, decider);
@@ -68,9 +69,18 @@ public final class AclIndex {
         return rule == null ? null : rule.decision;
     }
 
-    /** Whether this is a topic of Kafka Connect, or a prefix that matches no others. */
-    static boolean isOfConnect(ResourceType type, String name) {
-        return type == ResourceType.TOPIC && name.startsWith(ConnectTopics.PREFIX);
+    /**
+     * The text with which the name in an ACL must begin to allow this; empty if any matching ACL does. The topics of Kafka Connect hold
+     * passwords, and the records of the registry's topic hold the schemas of all subjects, so wider ACLs do not cover them.
+     */
+    static String requiredPrefix(AclOperation operation, ResourceType type, String name) {
+        if (type != ResourceType.TOPIC) {
+            return "";
+        }
+        if (name.startsWith(ConnectTopics.PREFIX)) {
+            return ConnectTopics.PREFIX;
+        }
+        return operation == AclOperation.READ && name.equals(InternalTopics.SCHEMAS) ? name : "";
     }
 
     Set<KafkaPrincipal> principals() {
@@ -170,13 +180,13 @@ public final class AclIndex {
     private static final class Decider {
         private final String host;
         private final AclOperation operation;
-        private final boolean isForConnect;
+        private final String requiredPrefix;
         private @Nullable Rule denied;
         private @Nullable Rule allowed;
 
-        /** @param isForConnect whether only rules for the topics of Kafka Connect allow, and no wider ones */
-        Decider(String host, AclOperation operation, boolean isForConnect) {
-            this.isForConnect = isForConnect;
+        /** @param requiredPrefix see {@link AclIndex#requiredPrefix} */
+        Decider(String host, AclOperation operation, String requiredPrefix) {
+            this.requiredPrefix = requiredPrefix;
             this.host = host;
             this.operation = operation;
         }
@@ -184,7 +194,7 @@ public final class AclIndex {
         void look(Rule rule) {
             if (rule.decision.allowed()) {
                 if (allowed == null
-                        && (!isForConnect || rule.acl.pattern().name().startsWith(ConnectTopics.PREFIX))
+                        && rule.acl.pattern().name().startsWith(requiredPrefix)
                         && (rule.isFor(host, operation)
                                 || (implies(rule.acl.entry().operation(), operation) && rule.isForHost(host)))) {
                     allowed = rule;

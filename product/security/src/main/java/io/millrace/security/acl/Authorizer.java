@@ -112,7 +112,8 @@ public final class Authorizer {
                 return decision;
             }
             return settings.allowIfNoAclFound()
-                            && !AclIndex.isOfConnect(question.type, question.name)
+                            && AclIndex.requiredPrefix(question.operation, question.type, question.name)
+                                    .isEmpty()
                             && !acls.hasAclFor(question.type, question.name)
                     ? AclDecision.NO_ACL_FOR_RESOURCE
                     : AclDecision.NOT_GRANTED;

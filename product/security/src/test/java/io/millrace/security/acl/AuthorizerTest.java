@@ -2,6 +2,7 @@ package io.millrace.security.acl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.metadata.InternalTopics;
 import io.millrace.security.acl.AclDecision.Reason;
 import io.millrace.security.acl.Authorizer.Settings;
 import java.util.ArrayList;
@@ -189,5 +190,21 @@ class AuthorizerTest {
         tasks.forEach(Runnable::run);
 
         assertThat(hadAclsAtResponse).isCompletedWithValue(true);
+    }
+
+    @Test
+    void readsTheTopicOfSchemasOnlyWithAnAclThatNamesIt() {
+        String topic = InternalTopics.SCHEMAS;
+        authorizer.update(
+                List.of(
+                        allow("ann", AclOperation.READ, PatternType.LITERAL, "*"),
+                        allow("ann", AclOperation.ALL, PatternType.PREFIXED, "_"),
+                        allow("bob", AclOperation.READ, PatternType.LITERAL, topic)),
+                true);
+
+        assertThat(decide(ANN, AclOperation.READ, topic).allowed()).isFalse();
+        assertThat(decide(ANN, AclOperation.DESCRIBE, topic).allowed()).isTrue();
+        assertThat(decide(ANN, AclOperation.READ, "orders").allowed()).isTrue();
+        assertThat(decide(BOB, AclOperation.READ, topic).allowed()).isTrue();
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.cli.apply.file;
 
 import io.millrace.cli.acl.AclRole;
 import io.millrace.cli.acl.AclText;
+import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.SubjectAcls;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,7 +57,7 @@ final class AclEntries {
             checkRole(entry, role.get(), access, resources);
             entry.find("prefix")
                     .ifPresent(prefixes -> prefixes.oneOrMore()
-                            .forEach(prefix -> resources.addAll(role.get().resources(prefix.word()))));
+                            .forEach(prefix -> resources.addAll(role.get().granted(prefix.word()))));
             operations = role.get()::operations;
         } else {
             List<AclOperation> named = entry
@@ -72,17 +73,27 @@ final class AclEntries {
             throw entry.error(
                     "The ACL needs a resource: topic, group, transactionalId, subject, cluster, or a role's prefix.");
         }
-        return resources.stream()
+        List<AclBinding> acls = resources.stream()
                 .flatMap(resource -> operations.apply(resource).stream()
                         .map(operation -> new AclBinding(
                                 resource, new AccessControlEntry(principal.text(), host, operation, access))))
                 .toList();
+        acls.forEach(acl -> AclPatterns.refusal(acl).ifPresent(reason -> {
+            throw entry.error(reason);
+        }));
+        return acls;
     }
 
     private static void checkRole(
             YamlValue entry, AclRole role, AclPermissionType access, List<ResourcePattern> resources) {
         if (access == AclPermissionType.DENY) {
             throw entry.require("role").error("A role only allows. To deny, write operations such as [read].");
+        }
+        if (entry.find("prefix").isPresent() && role.lacksGroups(resources)) {
+            throw entry.require("role")
+                    .error(
+                            "A reader needs 'group', because it can move the offsets and take the jobs of its consumer groups."
+                                    + " Name the prefix of the reader's own team, such as group: analysts.*");
         }
         for (ResourcePattern resource : resources) {
             if (role.operations(resource).isEmpty()) {
@@ -97,7 +108,7 @@ final class AclEntries {
         Optional<PatternType> chosen = entry.find("patternType")
                 .map(value -> value.choice(List.of(PatternType.LITERAL, PatternType.PREFIXED)));
         BiFunction<ResourceType, String, ResourcePattern> pattern = (type, name) ->
-                chosen.map(each -> new ResourcePattern(type, name, each)).orElseGet(() -> AclText.pattern(type, name));
+                chosen.map(each -> new ResourcePattern(type, name, each)).orElseGet(() -> AclPatterns.of(type, name));
         List<ResourcePattern> resources = new ArrayList<>();
         FIELDS.forEach((type, field) -> names(entry, field).forEach(name -> resources.add(pattern.apply(type, name))));
         names(entry, SUBJECT)
@@ -146,7 +157,7 @@ final class AclEntries {
         String name = resource.name() + (isPrefix ? ANY : "");
         if (field == null) {
             entry.put("cluster", true);
-        } else if (AclText.pattern(resource.resourceType(), name).equals(resource)) {
+        } else if (AclPatterns.of(resource.resourceType(), name).equals(resource)) {
             Optional<String> subject =
                     SubjectAcls.subject(resource.resourceType(), name).filter(each -> !each.isBlank());
             entry.put(subject.isPresent() ? SUBJECT : field, subject.orElse(name));

@@ -85,6 +85,7 @@ class ConnectCommandsTest {
         Map<String, String> settings = new HashMap<>(TokenLogins.brokerSettings(files));
         settings.putAll(Map.of(
                 "sasl.enabled.mechanisms", "SCRAM-SHA-256,OAUTHBEARER",
+                "sasl.oauthbearer.user.prefix", "",
                 "auto.create.topics.enable", "false",
                 "listen", "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
                 "metrics.listen", "127.0.0.1:0",

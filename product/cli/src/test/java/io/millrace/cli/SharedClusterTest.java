@@ -199,7 +199,7 @@ class SharedClusterTest {
 
     @Test
     void readerAndWriterSufficeForATransactionAndAreRemovedSeparately() throws Exception {
-        admin.run("acl add --principal Group:shop --role reader --prefix shop.");
+        admin.run("acl add --principal Group:shop --role reader --prefix shop. --group shop.*");
         admin.run("acl add --principal Group:shop --role writer --prefix shop.");
         admin.run("acl add --principal Group:watchers --role viewer --prefix shop.");
         admin.run("topic create shop.orders --partitions 1");
@@ -254,21 +254,36 @@ class SharedClusterTest {
     }
 
     @Test
-    void warnsThatAReaderOfAPrefixSharesTheGroupsOfItsOwner() {
-        admin.run("acl add --principal Group:pay --role owner --prefix pay.");
-        awaitAcls();
+    void readerOfAPrefixGetsOnlyTheGroupsThatAreNamed() {
+        String grant = "acl add --principal Group:bi --role reader --prefix pay.";
 
-        assertThat(admin.run("acl add --principal Group:bi --role reader --prefix pay."))
-                .contains("take the jobs of group pay.*, which Group:pay owns");
-        assertThat(admin.run("acl add --principal Group:audit --role reader --topic pay.* --group audit.*"))
-                .doesNotContain("take the jobs");
-        assertThat(admin.run("acl add --principal Group:pay --role reader --prefix pay."))
-                .doesNotContain("take the jobs");
+        assertThat(admin.run(ExitCode.USAGE, grant)).contains("Add --group");
+        assertThat(admin.run("acl list --principal Group:bi")).startsWith("No ACLs");
+        assertThat(admin.run(grant + " --group bi.*"))
+                .contains("read on topic pay.*", "read on group bi.*")
+                .doesNotContain("group pay.");
+    }
 
-        admin.run("acl add --principal Group:bi --role reader --prefix tax.");
-        awaitAcls();
-        assertThat(admin.run("acl add --principal Group:tax --role owner --prefix tax."))
-                .contains("Group:bi can also move the offsets and take the jobs of group tax.*");
+    @Test
+    void refusesADenialThatWouldProtectNothing() {
+        assertThat(admin.run(ExitCode.USAGE, "acl add --user ann --deny --read --topic *.salaries"))
+                .contains("no wildcard");
+        assertThat(admin.run(ExitCode.USAGE, "acl add --user temp-* --deny --read --topic salaries"))
+                .contains("would protect nothing");
+        assertThat(admin.run("acl add --user * --deny --read --topic salaries.*"))
+                .contains("Added");
+    }
+
+    @Test
+    void tokenCannotTakeTheNameOfAUserWithAPassword() throws Exception {
+        for (String name : List.of("admin", "ANONYMOUS")) {
+            assertThat(post(BROKERS.getFirst(), "/v1/topics/any/records", "", name))
+                    .startsWith("401");
+            try (Admin client = Admin.create(client(TokenLogins.client(name, HOUR)))) {
+                assertThatThrownBy(() -> client.listTopics().names().get())
+                        .hasMessageContaining("sasl.oauthbearer.user.prefix");
+            }
+        }
     }
 
     @Test

@@ -75,13 +75,22 @@ class SingleSignOnTest {
                 folder.resolve("data"),
                 Map.of("admin.password", "secret"),
                 Map.of(
-                        "listen", "SASL_PLAINTEXT://127.0.0.1:0",
-                        "console.listen", "0",
-                        "oidc.issuer", provider.issuer(),
-                        "oidc.scopes", "openid,teams",
-                        "sasl.oauthbearer.sub.claim.name", "preferred_username",
-                        "sasl.oauthbearer.user.prefix", "sso:",
-                        "sasl.oauthbearer.groups.claim.name", "groups"));
+                        "listen",
+                        "SASL_PLAINTEXT://127.0.0.1:0",
+                        "console.listen",
+                        "0",
+                        "oidc.issuer",
+                        provider.issuer(),
+                        "oidc.scopes",
+                        "openid,teams",
+                        "sasl.oauthbearer.sub.claim.name",
+                        "preferred_username",
+                        "sasl.oauthbearer.user.prefix",
+                        "sso:",
+                        "sasl.oauthbearer.groups.claim.required",
+                        "none",
+                        "sasl.oauthbearer.groups.claim.name",
+                        "groups"));
         http = HttpClient.newHttpClient();
     }
 
@@ -258,16 +267,18 @@ class SingleSignOnTest {
 
     @Test
     void loginWithoutRequiredGroupsIsRefusedAndDoctorAsksToRequireThem(@TempDir Path data) throws IOException {
-        for (String key : List.of("sasl.oauthbearer.groups.claim.name", "oidc.groups.claim")) {
-            boolean isRequired = key.startsWith("oidc");
-            Map<String, String> settings = Map.of(
+        for (boolean isRequired : List.of(true, false)) {
+            Map<String, String> settings = new HashMap<>(Map.of(
                     "listen",
                     "PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
                     "oidc.issuer",
                     provider.issuer(),
-                    key,
-                    "groups");
-            try (var other = InProcessCommands.broker(data.resolve(key), settings)) {
+                    "sasl.oauthbearer.groups.claim.name",
+                    "groups"));
+            if (!isRequired) {
+                settings.put("sasl.oauthbearer.groups.claim.required", "none");
+            }
+            try (var other = InProcessCommands.broker(data.resolve("required-" + isRequired), settings)) {
                 var admin = new InProcessCommands("--timeout 60 -b " + InProcessCommands.address(other, "PLAINTEXT"));
                 admin.run("acl add --principal Group:guests --deny --read --topic secret");
                 assertThat(admin.run(ExitCode.FAILED, "doctor --production").contains("without groups escapes"))
@@ -447,5 +458,23 @@ class SingleSignOnTest {
         settings.put(key, value);
 
         assertThatThrownBy(() -> BrokerConfig.of(settings, Map.of(), Map.of())).hasMessageContaining(problem);
+    }
+
+    @Test
+    void emptyPrefixMakesATokenTheUserWithThatPassword(@TempDir Path data) throws IOException {
+        provider.claims = Map.of("sub", "admin");
+        Map<String, String> settings = Map.of(
+                "listen",
+                "SASL_PLAINTEXT://127.0.0.1:0",
+                "oidc.issuer",
+                provider.issuer(),
+                "sasl.oauthbearer.user.prefix",
+                "");
+        try (var other = InProcessCommands.broker(data, settings)) {
+            assertThat(PERSON.run("login --context same -X security.protocol=SASL_PLAINTEXT --issuer "
+                            + provider.issuer() + " -b " + InProcessCommands.address(other, "SASL_PLAINTEXT")))
+                    .contains("Logged in");
+            assertThat(PERSON.run("whoami --timeout 60")).contains("User:admin");
+        }
     }
 }

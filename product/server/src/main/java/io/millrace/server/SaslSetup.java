@@ -106,11 +106,6 @@ final class SaslSetup {
                     BrokerBearerTokenKeys.ANY_ISSUER + " has no effect, because an issuer is set. Name further ones in "
                             + BrokerBearerTokenKeys.OTHER_ISSUERS);
         }
-        if (isSet(values, BrokerBearerTokenKeys.GROUPS_CLAIM)
-                && !isSet(values, BrokerBearerTokenKeys.GROUPS_REQUIRED)) {
-            notices.add("a token without groups is accepted, and escapes the ACLs that deny a group. Set "
-                    + BrokerBearerTokenKeys.GROUPS_REQUIRED + " to all, people or none");
-        }
         return notices;
     }
 

@@ -253,7 +253,8 @@ record ProductionChecks(Diagnosis diagnosis, Admin admin, MetadataResponseData c
         if (report.readsTokens() && acls.stream().anyMatch(ProductionChecks::deniesGroup)) {
             warnOfBrokers(
                     brokerConfigs(),
-                    config -> List.of("", "none").contains(value(config, BrokerBearerTokenKeys.GROUPS_REQUIRED)),
+                    config ->
+                            value(config, BrokerBearerTokenKeys.GROUPS_REQUIRED).equals("none"),
                     "Brokers on which a token without groups escapes the ACLs that deny a group",
                     "Set " + BrokerBearerTokenKeys.GROUPS_REQUIRED + " to all or people.");
         }

@@ -1,9 +1,11 @@
 package io.millrace.security.sasl;
 
+import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.security.sasl.BearerTokens.Identity;
 import io.millrace.security.sasl.InvalidTokenException.Problem;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import javax.security.sasl.SaslException;
 import org.apache.kafka.common.errors.NetworkException;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -16,12 +18,15 @@ import org.jspecify.annotations.Nullable;
  */
 final class BearerTokenServer implements SaslMechanismServer {
     private final BearerTokens tokens;
+    private final Predicate<String> isOtherLogin;
     /** Set when no known key verifies the token. The keys are read once for a login. */
     private @Nullable CompletableFuture<Boolean> keysRead;
 
     private @Nullable Identity verified;
 
-    BearerTokenServer(BearerTokens tokens) {
+    /** @param isOtherLogin tells whether a name belongs to a user who does not log in with a token */
+    BearerTokenServer(BearerTokens tokens, Predicate<String> isOtherLogin) {
+        this.isOtherLogin = isOtherLogin;
         this.tokens = tokens;
     }
 
@@ -32,6 +37,15 @@ final class BearerTokenServer implements SaslMechanismServer {
         Identity identity = verify(response.tokenValue());
         if (!response.authorizationId().isEmpty() && !response.authorizationId().equals(identity.user())) {
             throw new InvalidTokenException("One user cannot act for another");
+        }
+        if (!tokens.hasUserPrefix() && isOtherLogin.test(identity.user())) {
+            throw InvalidTokenException.withAdvice(
+                    "The token has the name " + TokenRefusals.quote(identity.user())
+                            + ", and would get the permissions of the cluster's own user of that name. Set "
+                            + BrokerBearerTokenKeys.USER_PREFIX
+                            + "=sso: to keep the names apart, or to an empty value if equal names are the same user",
+                    "the name in the token is not available. Ask an administrator to set "
+                            + BrokerBearerTokenKeys.USER_PREFIX);
         }
         verified = identity;
         return new byte[0];

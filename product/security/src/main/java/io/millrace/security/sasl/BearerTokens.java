@@ -188,6 +188,11 @@ public final class BearerTokens implements AutoCloseable {
         return settings.isSingleSignOn() || !names.reader().groupsPath().isEmpty();
     }
 
+    /** Whether the operator has decided how the names in tokens relate to those of other users. An empty prefix makes them the same. */
+    boolean hasUserPrefix() {
+        return settings.values().find(BrokerBearerTokenKeys.USER_PREFIX).isPresent();
+    }
+
     /** Reads those of the token's issuer. See {@link SigningKeys#readAgain}. */
     CompletableFuture<Boolean> readKeysAgain(String token) {
         return issuerOf(token).keys().readAgain();

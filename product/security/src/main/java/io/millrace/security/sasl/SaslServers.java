@@ -2,6 +2,7 @@ package io.millrace.security.sasl;
 
 import java.util.Objects;
 import org.apache.kafka.clients.admin.ScramMechanism;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +22,14 @@ public record SaslServers(
         return switch (mechanism) {
             case SaslExchange.PLAIN -> new PlainServer(users, configured);
             case SaslExchange.OAUTHBEARER ->
-                new BearerTokenServer(Objects.requireNonNull(bearerTokens, "OAUTHBEARER is not enabled"));
+                new BearerTokenServer(
+                        Objects.requireNonNull(bearerTokens, "OAUTHBEARER is not enabled"), this::isOtherLogin);
             default -> new ScramServer(ScramMechanism.fromMechanismName(mechanism), users, delegationTokens);
         };
+    }
+
+    /** Whether clients get this name without a token. */
+    private boolean isOtherLogin(String name) {
+        return users.contains(name) || configured.contains(name) || name.equals(KafkaPrincipal.ANONYMOUS.getName());
     }
 }

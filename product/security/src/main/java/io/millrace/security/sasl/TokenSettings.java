@@ -136,7 +136,9 @@ public record TokenSettings(ConfigValues values, Map<String, String> otherIssuer
         return text(BrokerBearerTokenKeys.GROUPS_CLAIM);
     }
 
+    /** A claim that is read is also required by default, because a token without it would escape the ACLs that deny a group. */
     String groupsRequired() {
-        return text(BrokerBearerTokenKeys.GROUPS_REQUIRED);
+        String chosen = text(BrokerBearerTokenKeys.GROUPS_REQUIRED);
+        return chosen.isEmpty() && !groupsClaim().isBlank() ? BrokerBearerTokenKeys.OF_ALL : chosen;
     }
 }

@@ -96,7 +96,7 @@ class TokenNamesTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
-            groups.claim.name=g                                   | x=1                               | as ann []
+            groups.claim.name=g                                   | x=1                               | lacks the claim g
             groups.claim.name=g groups.claim.required=all         | x=1                               | lacks the claim g
             oidc.groups.claim=g                                   | x=1                               | lacks the claim g
             oidc.groups.claim=g                                   | g=null                            | lacks the claim g
@@ -154,7 +154,7 @@ class TokenNamesTest {
 
     @Test
     void issuersCannotSpeakForEachOther() throws JoseException {
-        String settings = "groups.claim.name=g other.issuers=partner=" + other;
+        String settings = "groups.claim.name=g groups.claim.required=none other.issuers=partner=" + other;
         String ofOther = "iss='" + other + "' g=['admins']";
 
         assertThat(logIn(settings, mainKey, "g=['admins']")).isEqualTo("as ann [admins]");

@@ -137,6 +137,7 @@ class RegistryClusterTest {
                 "sasl.enabled.mechanisms", "SCRAM-SHA-512,OAUTHBEARER",
                 "sasl.oauthbearer.jwks.endpoint.url",
                         folder.resolve("keys.json").toUri().toString(),
+                "sasl.oauthbearer.user.prefix", "",
                 "sasl.oauthbearer.expected.issuer", "issuer",
                 "sasl.oauthbearer.expected.audience", "streams"));
         all.putAll(storeSettings("ssl.keystore"));

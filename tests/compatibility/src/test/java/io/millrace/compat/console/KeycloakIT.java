@@ -117,6 +117,8 @@ final class KeycloakIT {
                 keycloak.issuer(),
                 "sasl.oauthbearer.groups.claim.name",
                 "groups"));
+        // Keycloak leaves the claim out for a person who has left her last group.
+        settings.put("sasl.oauthbearer.groups.claim.required", "none");
         var cluster = StartedCluster.start("KeycloakIT", 1, settings);
         settings.put(
                 "join.key.file",

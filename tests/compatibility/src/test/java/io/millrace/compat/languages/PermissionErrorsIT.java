@@ -82,6 +82,7 @@ final class PermissionErrorsIT {
                     Map.entry("sasl.enabled.mechanisms", String.join(",", MECHANISMS)),
                     Map.entry("sasl.oauthbearer.jwks.endpoint.url", provider.keysUrl()),
                     Map.entry("sasl.oauthbearer.expected.audience", IdentityProvider.AUDIENCE),
+                    Map.entry("sasl.oauthbearer.user.prefix", ""),
                     Map.entry("sasl.oauthbearer.expected.issuer", IdentityProvider.ISSUER),
                     Map.entry("sasl.oauthbearer.sub.claim.name", "name")));
 

@@ -64,7 +64,7 @@ public final class BrokerBearerTokenKeys {
                 broker(OIDC_GROUPS_CLAIM, STRING, null, ValidValues.claimPath())
                         .doc(
                                 "Claim of a token that lists the groups of the user, such as groups. Set it to use ACLs for"
-                                        + " Group:NAME. Unlike sasl.oauthbearer.groups.claim.name, it also requires the claim."),
+                                        + " Group:NAME. It is another name for sasl.oauthbearer.groups.claim.name."),
                 broker(OIDC_LOGIN_PARAMETERS, LIST, null, ValidValues.any())
                         .doc("Further parameters with which the console sends people to oidc.issuer, as NAME=VALUE. Set"
                                 + " it if the provider needs some, such as access_type=offline at Google."),
@@ -125,14 +125,15 @@ public final class BrokerBearerTokenKeys {
                                 + " name then begins with app:. Set it to sub if only people have that other claim."),
                 broker(USER_PREFIX, STRING, null, ValidValues.any())
                         .doc("Text before the name of each user with a token, such as sso:. Set it if people can choose"
-                                + " their names, so that none of them becomes a user with a password, such as admin."),
+                                + " their names. Without it, a token with the name of a user who has a password, such as admin,"
+                                + " is refused. With an empty value, such a token is that user."),
                 broker(GROUPS_CLAIM, STRING, "", ValidValues.claimPath())
                         .doc("Claim of a token that lists the groups of the user, such as groups or realm_access.roles."
                                 + " Set it to use ACLs for Group:NAME. Sessions then end with their token."),
                 broker(GROUPS_REQUIRED, STRING, null, ValidValues.oneOf(OF_ALL, OF_PEOPLE, "none"))
                         .doc(
                                 "Tokens that are refused if they lack the claim with the groups, because they would escape an"
-                                        + " ACL that denies a group. Without it, that is all with oidc.groups.claim, and otherwise"
-                                        + " none. Set it to people if applications cannot have groups."));
+                                        + " ACL that denies a group. Without it, that is all, if a claim for groups is"
+                                        + " set. Set it to people if applications cannot have groups."));
     }
 }

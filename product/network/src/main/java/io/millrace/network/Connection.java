@@ -122,8 +122,9 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** Whether the other end may act as a broker. Without TLS it cannot prove that it is one, so this takes a permission. */
     boolean mayBeBroker() {
         // A starting broker gets the ACLs from the other brokers, and serves no client until then.
-        return peer.mayBeBroker()
-                && (!listener.authorizer().hasAcls() || access.allowsOnCluster(AclOperation.CLUSTER_ACTION));
+        BrokerKey key = listener.brokers().key();
+        boolean acceptsAll = !listener.authorizer().hasAcls() && (key == null || !key.isRequired());
+        return peer.mayBeBroker() && (acceptsAll || access.allowsOnCluster(AclOperation.CLUSTER_ACTION));
     }
 
     @Nullable

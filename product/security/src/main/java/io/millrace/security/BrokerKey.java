@@ -37,10 +37,12 @@ public final class BrokerKey {
 
     private static final Logger LOG = LoggerFactory.getLogger(BrokerKey.class);
     private static final String NAME = "broker.key";
+    private static final String REQUIRED = "broker.key.required";
 
     private final Path file;
     private volatile @Nullable ClusterKey key;
     private volatile boolean agreed;
+    private volatile boolean required;
 
     /** The key for this broker's connections to itself, which need no agreement. Never stored; null until the first one. */
     private final AtomicReference<@Nullable ClusterKey> ownKey = new AtomicReference<>();
@@ -48,6 +50,7 @@ public final class BrokerKey {
     private BrokerKey(Path file, @Nullable ClusterKey key) {
         this.file = file;
         this.key = key;
+        this.required = Files.exists(file.resolveSibling(REQUIRED));
     }
 
     /**
@@ -86,6 +89,29 @@ public final class BrokerKey {
     /** Whether the brokers have agreed on the key, so that all of them support it. */
     public boolean isAgreed() {
         return agreed;
+    }
+
+    /**
+     * Whether the cluster admitted only brokers with the key when this broker last knew its ACLs. A broker that has lost its own key cannot
+     * check others, and has to get the key from them.
+     */
+    public boolean isRequired() {
+        return required && isKnown();
+    }
+
+    /** Remembers for the next start whether other brokers need the key. Blocks on the disk if that has changed. */
+    public void storeRequired(boolean isRequired) throws IOException {
+        if (isRequired == required) {
+            return;
+        }
+        Path marker = file.resolveSibling(REQUIRED);
+        if (isRequired) {
+            OwnerOnlyFile.write(
+                    marker, "While this file exists, a starting broker accepts only brokers that have " + NAME + ".\n");
+        } else {
+            Files.deleteIfExists(marker);
+        }
+        required = isRequired;
     }
 
     /** Returns the key, and creates it if there is none. */

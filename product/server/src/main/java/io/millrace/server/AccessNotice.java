@@ -40,7 +40,7 @@ final class AccessNotice {
     }
 
     /** Whether other machines can connect to the listener without authentication. */
-    private static boolean isOpen(ListenerConfig listener) {
+    static boolean isOpen(ListenerConfig listener) {
         try {
             return listener.protocol() == SecurityProtocol.PLAINTEXT && !listener.isLoopback();
         } catch (UnknownHostException e) {

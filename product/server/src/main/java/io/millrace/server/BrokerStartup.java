@@ -34,6 +34,7 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.SuperGroupsInFiles;
 import io.millrace.metadata.config.EffectiveConfig;
+import io.millrace.metadata.config.KafkaAuthorizer;
 import io.millrace.metadata.config.KeysWithoutEffect;
 import io.millrace.metadata.config.keys.BrokerClusterKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;
@@ -56,6 +57,8 @@ import io.millrace.registry.route.RegistryRouter;
 import io.millrace.registry.validation.RegistryValidator;
 import io.millrace.replication.Replication;
 import io.millrace.replication.follower.ReplicationEnvironment;
+import io.millrace.security.BrokerKey;
+import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import io.millrace.server.StartupStages.Brokers;
 import io.millrace.server.StartupStages.Extensions;
@@ -65,8 +68,10 @@ import io.millrace.server.StartupStages.Storage;
 import io.millrace.server.clock.ClockWatch;
 import io.millrace.server.settings.AclSettings;
 import io.millrace.server.settings.AuthorizerUpdates;
+import io.millrace.server.settings.BrokerKeyUpdates;
 import io.millrace.server.settings.ClientFileUpdates;
 import io.millrace.server.settings.ConnectionQuotaUpdates;
+import io.millrace.server.settings.DataPermissions;
 import io.millrace.server.settings.DynamicBrokerConfig;
 import io.millrace.server.settings.FileDescriptors;
 import io.millrace.server.settings.HandlerSettings;
@@ -91,7 +96,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
-import org.apache.kafka.common.security.auth.KafkaPrincipal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -225,6 +229,7 @@ final class BrokerStartup {
         UpgradableMetadataLog.repairIdentityFiles(config.metadataDirectory());
         LogDirIds.requireNoLogsWithoutMetadata(config.metadataDirectory(), config.directories());
         LogDirOwners.check(config.metadataDirectory(), config.directories());
+        DataPermissions.restrict(config.directories(), config.auditLog());
     }
 
     private static Standby newStandby(Metadata metadata, Storage storage, ShareGroups shares) {
@@ -417,7 +422,7 @@ final class BrokerStartup {
         }
         if (FirstSuperUser.isAnonymous(config.listeners())
                 && AclSettings.of(values).superUsers().isEmpty()) {
-            FirstSuperUser.createInNewCluster(metadata.log().image(), KafkaPrincipal.ANONYMOUS, commands);
+            FirstSuperUser.createAnonymous(metadata.log().image(), config.listeners(), commands);
         }
         Optional<Endpoint> login = AdminUserBootstrap.listener(
                         endpoints, isRestart && config.adminPassword().isPresent())
@@ -445,11 +450,8 @@ final class BrokerStartup {
      * topics.
      */
     private void follow(
-            Network network,
-            Metadata metadata,
-            Storage storage,
-            CoordinatorSetup coordinators,
-            BrokerServices services) {
+            Network network, Metadata metadata, Storage storage, CoordinatorSetup coordinators, BrokerServices services)
+            throws IOException {
         LogStore logs = storage.logDirs().logs();
         List<String> listeners =
                 config.listeners().stream().map(ListenerConfig::name).toList();
@@ -460,6 +462,12 @@ final class BrokerStartup {
                         metadata.brokerId(),
                         !config.hasTlsBetweenBrokers(),
                         blocking));
+        BrokerKey brokerKey = network.listeners().brokerKey();
+        if (brokerKey != null) {
+            metadata.log()
+                    .subscribe(new BrokerKeyUpdates(brokerKey, AclSettings.of(values), metadata.brokerId(), blocking));
+        }
+        requireExpectedAuthorization(network.server().authorizer());
         AccessNotice.of(config.listeners(), network.server().authorizer()).forEach(LOG::warn);
         metadata.log()
                 .subscribe(new DynamicBrokerConfig(
@@ -477,6 +485,17 @@ final class BrokerStartup {
                                         listeners, network.server(), storage.connectionsMax(), blocking))));
         metadata.log().subscribe(network.server().clientQuotas());
         services.follow();
+    }
+
+    /** With an authorizer and without ACLs, Kafka denies everything. Millrace would allow everything. */
+    private void requireExpectedAuthorization(Authorizer authorizer) throws IOException {
+        if (KafkaAuthorizer.isNamedIn(config.properties())
+                && !authorizer.isEnforced()
+                && !AclSettings.of(values).allowIfNoAclFound()) {
+            throw new IOException(
+                    KafkaAuthorizer.KEY + " is set, but every client would have full access, because the cluster has"
+                            + " neither ACLs nor super users. Set super.users=User:NAME, or remove the key");
+        }
     }
 
     private Extensions extend(

@@ -21,15 +21,38 @@ final class FirstSuperUser {
 
     static void createInNewCluster(ClusterImage image, KafkaPrincipal principal, AdminUserBootstrap.Commands commands)
             throws IOException {
-        if (image.topics().isEmpty()
-                && image.users().isEmpty()
-                && !image.access().enforced()
-                && image.featureLevel() >= FeatureLevel.ACCESS) {
+        if (isNew(image)) {
             commands.apply(new ChangeConfigs(List.of(new ConfigChange(
                     new ConfigResource(ConfigResource.Type.BROKER, ""),
                     Map.of(BrokerAclKeys.SUPER_USERS, principal.toString()),
                     List.of()))));
         }
+    }
+
+    /**
+     * Lets the clients of this machine create the users of a new cluster without authentication.
+     *
+     * @throws IOException if clients on other machines would get that access, too
+     */
+    static void createAnonymous(
+            ClusterImage image, List<ListenerConfig> listeners, AdminUserBootstrap.Commands commands)
+            throws IOException {
+        for (ListenerConfig listener : listeners) {
+            if (isNew(image) && AccessNotice.isOpen(listener)) {
+                throw new IOException(
+                        "Everybody who can reach the listener " + listener.name()
+                                + " would have full access without a login, also to the users and ACLs. Remove that listener, bind it to"
+                                + " 127.0.0.1, or name the super users: --set super.users=User:NAME (User:ANONYMOUS for all its clients)");
+            }
+        }
+        createInNewCluster(image, KafkaPrincipal.ANONYMOUS, commands);
+    }
+
+    private static boolean isNew(ClusterImage image) {
+        return image.topics().isEmpty()
+                && image.users().isEmpty()
+                && !image.access().enforced()
+                && image.featureLevel() >= FeatureLevel.ACCESS;
     }
 
     /** Whether users can log in at one listener, and are created by clients that use another one without authentication. */

@@ -12,15 +12,18 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.broker.cluster.join.PeerConnections;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -44,11 +47,11 @@ class PlaintextClusterTest {
     @TempDir
     private Path data;
 
-    private final List<BrokerServer> brokers = new ArrayList<>();
+    private final List<BrokerServer> brokers = new CopyOnWriteArrayList<>();
 
     private BrokerServer start(String name, Map<String, String> settings) throws IOException {
         Map<String, String> all = new HashMap<>(settings);
-        all.put("listen", LISTENERS);
+        all.putIfAbsent("listen", LISTENERS);
         all.put("data.dir", data.resolve(name).toString());
         BrokerServer broker = BrokerServer.start(BrokerConfig.of(Map.of(), Map.of(), all));
         brokers.add(broker);
@@ -74,10 +77,15 @@ class PlaintextClusterTest {
     }
 
     private static int firstByteOfAnswer(BrokerServer broker) throws IOException {
-        int port = Objects.requireNonNull(broker.addresses().get("PLAINTEXT")).getPort();
+        return firstByteOfAnswer(
+                Objects.requireNonNull(broker.addresses().get("PLAINTEXT")).getPort(),
+                (long) PeerConnections.MAGIC << Integer.SIZE);
+    }
+
+    private static int firstByteOfAnswer(int port, long magic) throws IOException {
         try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             socket.setSoTimeout(60_000);
-            new DataOutputStream(socket.getOutputStream()).writeLong((long) PeerConnections.MAGIC << Integer.SIZE);
+            new DataOutputStream(socket.getOutputStream()).writeLong(magic);
             return socket.getInputStream().read();
         }
     }
@@ -102,5 +110,31 @@ class PlaintextClusterTest {
                         .get(30, TimeUnit.SECONDS);
             }
         }
+    }
+
+    @Test
+    void startingBrokerAcceptsOnlyBrokersThatKnowTheKey() throws Exception {
+        BrokerServer first = start("first", Map.of());
+        BrokerServer second = start("second", Map.of("join", address(first, "PLAINTEXT")));
+        int port = Objects.requireNonNull(second.addresses().get("PLAINTEXT")).getPort();
+        long probe = 0x4d525045_77686f31L; // asks a broker for its identity
+        assertThat(firstByteOfAnswer(port, probe)).isNotNegative();
+        restrict(first);
+        await().until(() -> Files.exists(data.resolve("second/meta/broker.key.required")));
+        Map<String, String> ofFirst = Map.of("listen", "PLAINTEXT://" + address(first, "PLAINTEXT") + "," + WITH_LOGIN);
+        Map<String, String> ofSecond =
+                Map.of("listen", "PLAINTEXT://" + address(second, "PLAINTEXT") + "," + WITH_LOGIN);
+        brokers.reversed().forEach(BrokerServer::close);
+        brokers.clear();
+
+        var starting = new FutureTask<>(() -> start("second", ofSecond));
+        Thread.ofPlatform().daemon().start(starting);
+        int answer = await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(ConnectException.class)
+                .until(() -> firstByteOfAnswer(port, probe), _ -> true);
+        start("first", ofFirst);
+        starting.get();
+
+        assertThat(answer).isEqualTo(-1);
     }
 }

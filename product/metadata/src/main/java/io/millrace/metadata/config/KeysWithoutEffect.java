@@ -11,7 +11,6 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Finds configured keys that Millrace accepts and does not use, and formats the warning about them. Pure. */
 public final class KeysWithoutEffect {
-    private static final String AUTHORIZER = "authorizer.class.name";
     private static final String KAFKA_USERS = "sasl.jaas.config";
 
     private KeysWithoutEffect() {}
@@ -40,10 +39,6 @@ public final class KeysWithoutEffect {
             return Optional.empty();
         }
         List<String> sentences = new ArrayList<>();
-        if (keys.contains(AUTHORIZER)) {
-            sentences.add(AUTHORIZER + " is ignored: Millrace checks ACLs itself, as soon as the cluster has an ACL or"
-                    + " super.users is set.");
-        }
         if (keys.stream().anyMatch(key -> key.endsWith(KAFKA_USERS))) {
             sentences.add("Users in " + KAFKA_USERS + " cannot log in: create them with 'millrace user create', or set"
                     + " listener.name.NAME.plain." + KAFKA_USERS + " for the mechanism PLAIN.");

@@ -102,13 +102,12 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
                         + BrokerBearerTokenKeys.OIDC_ISSUER + '=' + issuer + ". Remove one of them");
     }
 
-    /** Makes the older key follow {@code oidc.groups.claim}, and requires the claim. Returns the problem if they contradict each other. */
+    /** Makes the older key follow {@code oidc.groups.claim}. Returns the problem if they contradict each other. */
     private static Optional<String> deriveGroupsClaim(Map<String, String> values) {
         String claim = values.getOrDefault(BrokerBearerTokenKeys.OIDC_GROUPS_CLAIM, "");
         if (claim.isEmpty()) {
             return Optional.empty();
         }
-        values.putIfAbsent(BrokerBearerTokenKeys.GROUPS_REQUIRED, BrokerBearerTokenKeys.OF_ALL);
         return Optional.ofNullable(values.put(BrokerBearerTokenKeys.GROUPS_CLAIM, claim))
                 .filter(other -> !other.equals(claim))
                 .map(other -> BrokerBearerTokenKeys.GROUPS_CLAIM + '=' + other + " contradicts "
@@ -133,6 +132,11 @@ public record StaticConfig(Map<String, String> values, List<String> withoutEffec
                         + ", which is set under another name of the same key. Remove one of them");
             }
             if (!key.hasEffect()) {
+                withoutEffect.add(name);
+            }
+        } else if (name.equals(KafkaAuthorizer.KEY)) {
+            if (!text.isEmpty()) {
+                KafkaAuthorizer.requireSameRules(text);
                 withoutEffect.add(name);
             }
         } else if (KafkaBrokerKeys.find(name).isPresent()

@@ -1,5 +1,6 @@
 package io.millrace.metadata.local;
 
+import io.millrace.system.PosixFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ record MetadataDirectory(Path path) {
     static MetadataDirectory create(Path path) throws IOException {
         @Nullable Path dataDirectory = path.toAbsolutePath().getParent();
         if (dataDirectory != null) {
-            DurableFiles.createDirectory(dataDirectory);
+            DurableFiles.createDirectory(dataDirectory, PosixFiles.permissions(dataDirectory, "rwx------"));
         }
         DurableFiles.createDirectory(path);
         restrictToOwner(path);

@@ -72,7 +72,7 @@ class ConfigurationPageTest {
             those that are missing on this page, and those marked here. A key that is unknown to both Kafka and Millrace prevents
             startup, unless the file configures a plug-in of Kafka, to which the key may belong.
 
-            Millrace has its own authorizer, whatever the value of `authorizer.class.name`: [ACLs](security.md#acls). Create users
+            Millrace has its own authorizer, and refuses plug-ins in `authorizer.class.name`: [ACLs](security.md#acls). Create users
             with `millrace user create`. Of the users in a `sasl.jaas.config` only those for PLAIN can log in:
             `listener.name.NAME.plain.sasl.jaas.config`.
 

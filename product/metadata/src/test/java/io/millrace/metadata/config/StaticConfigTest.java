@@ -118,12 +118,18 @@ class StaticConfigTest {
     }
 
     @Test
-    void warnsThatKafkasAuthorizerIsNotUsed() {
-        assertThat(KeysWithoutEffect.warning(List.of("authorizer.class.name", "num.io.threads")))
-                .hasValueSatisfying(warning -> assertThat(warning)
-                        .startsWith("authorizer.class.name is ignored: Millrace checks ACLs itself")
-                        .endsWith("authorizer.class.name, num.io.threads")
-                        .doesNotContain("\n"));
+    void refusesAnAuthorizerWithOtherRulesThanKafkas() {
+        assertThatThrownBy(() -> StaticConfig.parse(Map.of(KafkaAuthorizer.KEY, "org.acme.RangerAuthorizer")))
+                .hasMessageContaining("org.acme.RangerAuthorizer cannot be loaded");
+        assertThat(KafkaAuthorizer.isNamedIn(StaticConfig.parse(Map.of(KafkaAuthorizer.KEY, ""))))
+                .isFalse();
+        assertThat(KafkaAuthorizer.isNamedIn(
+                        StaticConfig.parse(Map.of(KafkaAuthorizer.KEY, "kafka.security.authorizer.AclAuthorizer"))))
+                .isTrue();
+    }
+
+    @Test
+    void warnsOfKeysWithoutEffect() {
         assertThat(KeysWithoutEffect.warning(List.of("num.io.threads")))
                 .hasValue("Configurations without effect in Millrace: num.io.threads");
         assertThat(KeysWithoutEffect.warning(List.of())).isEmpty();

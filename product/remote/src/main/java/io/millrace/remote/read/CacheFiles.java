@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * Writes, checks and deletes the files of the cache, one for each block. A file is never written twice: the kernel may
  * still be sending its pages when {@code sendfile} has returned. No failure here affects a log directory. Safe for any thread.
  */
-final class CacheFiles implements AutoCloseable {
-    static final String DIRECTORY = "remote-cache";
+public final class CacheFiles implements AutoCloseable {
+    public static final String DIRECTORY = "remote-cache";
 
     private static final Logger LOG = LoggerFactory.getLogger(CacheFiles.class);
 

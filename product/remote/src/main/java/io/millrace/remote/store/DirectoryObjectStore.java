@@ -2,6 +2,7 @@ package io.millrace.remote.store;
 
 import io.millrace.system.BulkInputStream;
 import io.millrace.system.PosixFiles;
+import io.millrace.system.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -29,7 +30,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An object store in a directory, which several brokers can share. An object is the file whose path is its key.
@@ -38,6 +42,7 @@ import java.util.function.Predicate;
  * a crash has left there. Names that start with a dot are no objects.
  */
 public final class DirectoryObjectStore implements ObjectStore {
+    private static final Logger LOG = LoggerFactory.getLogger(DirectoryObjectStore.class);
     private static final String INCOMING = ".incoming";
     private static final long ABANDONED_AFTER_MS = Duration.ofHours(6).toMillis();
     private static final int PAGE_ENTRIES = 10_000;
@@ -50,6 +55,7 @@ public final class DirectoryObjectStore implements ObjectStore {
     private final Path root;
     private final String url;
     private final int pageEntries;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** The first write creates the directory. */
     public DirectoryObjectStore(Path root) {
@@ -74,7 +80,8 @@ public final class DirectoryObjectStore implements ObjectStore {
         Path temporary = incoming.resolve(UUID.randomUUID().toString());
         try {
             createRoot();
-            Files.createDirectories(incoming);
+            Files.createDirectories(incoming, PrivateFiles.directory(incoming));
+            closeToOthers(parent(incoming));
             deleteAbandoned(incoming);
             try {
                 write(temporary, sizeInBytes, content);
@@ -93,9 +100,29 @@ public final class DirectoryObjectStore implements ObjectStore {
         while (!Files.exists(existing)) {
             existing = parent(existing);
         }
-        Files.createDirectories(root);
+        Files.createDirectories(root, PrivateFiles.directory(root));
         for (Path created = root; !created.equals(existing); created = parent(created)) {
             PosixFiles.flush(parent(created));
+        }
+    }
+
+    /**
+     * Closes the folder of a cluster that an earlier release has created. An existing root can have other uses, and stays as it is. A failure
+     * does not stop the upload: network file systems can have fixed permissions, or another broker's user owns the folder.
+     */
+    private void closeToOthers(Path folder) {
+        try {
+            if (!folder.equals(root)) {
+                PrivateFiles.closeToOthers(folder);
+            }
+        } catch (IOException e) {
+            if (!hasWarned.getAndSet(true)) {
+                LOG.warn(
+                        "Other users may be able to read {}: {}. Run as its owner: chmod o= {}",
+                        folder,
+                        e.toString(),
+                        folder);
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -79,5 +80,18 @@ class DirectoryObjectStoreTest extends ObjectStoreContract {
 
         assertThatThrownBy(() -> store.put("c/a", bytes(1)))
                 .hasMessageContainingAll(store.url(), root + " is not a directory");
+    }
+
+    @Test
+    void keepsObjectsFromOtherUsersAlsoInFoldersOfEarlierReleases() throws IOException {
+        store.put("c/a", bytes(3));
+        Path older = Files.createDirectory(root.resolve("older"));
+        Files.setPosixFilePermissions(older, PosixFilePermissions.fromString("rwxrwxr-x"));
+        store.put("older/a", bytes(3));
+
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root)))
+                .endsWith("---");
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(older)))
+                .isEqualTo("rwxrwx---");
     }
 }

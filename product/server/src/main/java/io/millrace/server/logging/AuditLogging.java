@@ -10,6 +10,10 @@ import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
 import ch.qos.logback.core.util.FileSize;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.server.settings.AuditSettings;
+import io.millrace.system.PrivateFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -90,7 +94,21 @@ public final class AuditLogging {
         encoder.setContext(context);
         encoder.setPattern("%msg%n");
         encoder.start();
-        var appender = new RollingFileAppender<ILoggingEvent>();
+        var appender = new RollingFileAppender<ILoggingEvent>() {
+            // Also called after each rollover. Logback would create the file for all users to read.
+            @Override
+            public void openFile(String name) throws IOException {
+                Path path = Path.of(name).toAbsolutePath();
+                if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+                    Path directory = path.resolveSibling("");
+                    if (!Files.isDirectory(directory)) {
+                        Files.createDirectories(directory, PrivateFiles.directory(directory));
+                    }
+                    Files.createFile(path, PrivateFiles.file(path));
+                }
+                super.openFile(name);
+            }
+        };
         appender.setContext(context);
         appender.setFile(file.toString());
         appender.setEncoder(encoder);

@@ -11,6 +11,7 @@ import io.millrace.security.acl.ClientAccess;
 import io.millrace.server.settings.AuditSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -36,6 +37,8 @@ class AuditLoggingTest {
         Awaitility.await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
             assertThat(data.resolve("audit.log")).hasContent("change\nrefusal");
             assertThat(data.resolve("audit-changes.log")).hasContent("change");
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(data.resolve("audit.log"))))
+                    .endsWith("---");
         });
     }
 

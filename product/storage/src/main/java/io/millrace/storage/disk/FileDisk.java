@@ -1,6 +1,7 @@
 package io.millrace.storage.disk;
 
 import io.millrace.system.PosixFiles;
+import io.millrace.system.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
@@ -86,7 +87,7 @@ public final class FileDisk implements Disk {
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        Files.createDirectories(directory);
+        Files.createDirectories(directory, PrivateFiles.directory(directory));
     }
 
     @Override

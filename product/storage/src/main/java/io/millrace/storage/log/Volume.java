@@ -47,6 +47,8 @@ public final class Volume {
     /** Name of the directory that has the logs. */
     public static final String TOPICS = "topics";
 
+    public static final String JOURNAL = "journal";
+
     /** Name of the file that {@link Checkpoint} describes. */
     public static final String CHECKPOINT = "checkpoint";
 
@@ -131,7 +133,7 @@ public final class Volume {
     }
 
     public Path journal() {
-        return path.resolve("journal");
+        return path.resolve(JOURNAL);
     }
 
     public CheckpointFile checkpointFile() {

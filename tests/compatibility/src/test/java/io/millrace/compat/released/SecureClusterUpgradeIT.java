@@ -30,14 +30,14 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.ResourceLock;
 
 /**
- * Upgrades three brokers of the previous release with TLS, logins and single sign-on, then a worker, and then raises the feature level.
+ * Upgrades three brokers of release 1.1.0 with TLS, logins and single sign-on, then a worker, and then raises the feature level.
  * Meanwhile a sink copies the load to a file, and a source copies that file to a topic.
  */
 @ResourceLock(StartedCluster.UNDER_LOAD)
 final class SecureClusterUpgradeIT {
     private static final String SET_LIMIT = "quota set --prefix billing. partitions=2";
 
-    private final Path old = UpgradedCluster.builtRelease("previous-release");
+    private final Path old = UpgradedCluster.builtRelease("release-1-1-0");
     /** Leaves the name and the groups out of a token if its renewal does not name the scopes of the login. */
     private final MockProvider provider = new Okta();
 

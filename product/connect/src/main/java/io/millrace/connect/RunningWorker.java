@@ -44,7 +44,6 @@ import java.util.function.Function;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
-import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.apache.kafka.connect.runtime.rest.RestClient;
 
 /** A started worker. */
@@ -90,7 +89,7 @@ public final class RunningWorker implements AutoCloseable {
     private String start(
             WorkerSettings settings,
             DistributedConfig config,
-            Plugins plugins,
+            WorkerPlugins plugins,
             Map<String, Object> connection,
             WorkerHost host)
             throws InterruptedException {

@@ -1,11 +1,12 @@
 package io.confluent.connect.avro;
 
+import io.millrace.connect.converter.ConfluentName;
 import io.millrace.connect.converter.MillraceAvroConverter;
 import org.jspecify.annotations.NullMarked;
 
 /** Millrace's converter, under the name that existing connector files use. */
 @NullMarked
-public final class AvroConverter extends MillraceAvroConverter {
+public final class AvroConverter extends MillraceAvroConverter implements ConfluentName {
     /** Connect chooses the highest version of a class, so an installed plug-in of this name takes precedence. */
     @Override
     public String version() {

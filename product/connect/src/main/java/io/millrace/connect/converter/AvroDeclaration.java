@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Field;
@@ -21,6 +22,8 @@ import org.jspecify.annotations.Nullable;
 final class AvroDeclaration {
     static final String NAMESPACE = "io.confluent.connect.avro.";
     static final String UNNAMED = NAMESPACE + "ConnectDefault";
+    static final String UNION = NAMESPACE + "Union";
+    static final String FIXED_SIZE = "connect.fixed.size";
     static final String MAP_ENTRY = "MapEntry";
     static final String INTERNAL_TYPE = "connect.internal.type";
     static final String PRECISION = "connect.decimal.precision";
@@ -38,13 +41,38 @@ final class AvroDeclaration {
 
     private final boolean hasAttributes;
 
-    private AvroDeclaration(boolean hasAttributes) {
+    private final Consumer<Schema> check;
+
+    private AvroDeclaration(boolean hasAttributes, Consumer<Schema> check) {
+        this.check = check;
         this.hasAttributes = hasAttributes;
         PRIMITIVES.forEach(names::reserve);
     }
 
-    static String of(Schema schema, boolean hasAttributes) {
-        return new AvroDeclaration(hasAttributes).type(schema).toString();
+    /** @param check gets each part of the schema, and may refuse it */
+    static String of(Schema schema, boolean hasAttributes, Consumer<Schema> check) {
+        return new AvroDeclaration(hasAttributes, check).type(schema).toString();
+    }
+
+    /** Refuses a part that Confluent's converter declares in another way. For a decimal, that changes only the id, which matters in a key. */
+    static void requireConfluentsForm(Schema schema, boolean isKey) {
+        Map<String, String> parameters = Objects.requireNonNullElse(schema.parameters(), Map.of());
+        if (parameters.containsKey(FIXED_SIZE) || UNION.equals(schema.name())) {
+            throw new UnmatchedMappingException("a schema that stands for a union or a fixed type of Avro");
+        }
+        if (isKey
+                && Decimal.LOGICAL_NAME.equals(schema.name())
+                && (scale(parameters) < 0 || scale(parameters) > precision(parameters))) {
+            throw new UnmatchedMappingException("a decimal whose scale is negative or above its precision");
+        }
+    }
+
+    private static int scale(Map<String, String> parameters) {
+        return Integer.parseInt(parameters.getOrDefault(Decimal.SCALE_FIELD, "0"));
+    }
+
+    private static int precision(Map<String, String> parameters) {
+        return Integer.parseInt(parameters.getOrDefault(PRECISION, String.valueOf(PRECISION_DEFAULT)));
     }
 
     /** The position of null in the union for an optional schema. A default must belong to the first branch. */
@@ -53,6 +81,7 @@ final class AvroDeclaration {
     }
 
     private JsonNode type(Schema schema) {
+        check.accept(schema);
         JsonNode type = schema.type() == Schema.Type.STRUCT ? record(schema) : annotate(unnamed(schema), schema);
         return schema.isOptional() ? JSON.arrayNode().add(type).insert(nullBranch(schema), "null") : type;
     }
@@ -156,12 +185,11 @@ final class AvroDeclaration {
 
     /** Returns the logical type. Avro has no decimals with a negative scale, so only the attributes describe those. */
     private static @Nullable String addDigits(ObjectNode type, Map<String, String> parameters) {
-        int scale = Integer.parseInt(parameters.getOrDefault(Decimal.SCALE_FIELD, "0"));
+        int scale = scale(parameters);
         if (scale < 0) {
             return null;
         }
-        int precision = Integer.parseInt(parameters.getOrDefault(PRECISION, String.valueOf(PRECISION_DEFAULT)));
-        type.put("scale", scale).put("precision", Math.max(precision, scale));
+        type.put("scale", scale).put("precision", Math.max(precision(parameters), scale));
         return "decimal";
     }
 

@@ -2,9 +2,11 @@ package io.millrace.connect.converter;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.base.Utf8;
 import io.millrace.formats.registry.FramedBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +25,6 @@ import org.apache.avro.io.EncoderFactory;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
-import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.SchemaBuilder;
@@ -39,6 +40,7 @@ import org.slf4j.LoggerFactory;
 final class AvroPayloadReader implements PayloadReader {
     private static final Logger LOG = LoggerFactory.getLogger(AvroPayloadReader.class);
     private static final JsonMapper JSON = new JsonMapper();
+    private static final String ENUM = AvroDeclaration.NAMESPACE + "Enum";
 
     private interface Step {
         @Nullable
@@ -54,7 +56,10 @@ final class AvroPayloadReader implements PayloadReader {
     private final Mapping root;
     private final boolean isRawBytes;
 
-    AvroPayloadReader(org.apache.avro.Schema avro) {
+    private final boolean hasConfluentsName;
+
+    AvroPayloadReader(org.apache.avro.Schema avro, boolean hasConfluentsName) {
+        this.hasConfluentsName = hasConfluentsName;
         root = map(avro, false);
         isRawBytes = avro.getType() == org.apache.avro.Schema.Type.BYTES;
     }
@@ -63,7 +68,7 @@ final class AvroPayloadReader implements PayloadReader {
     public SchemaAndValue read(FramedBytes.Payload payload) throws IOException {
         byte[] bytes = Utils.toArray(payload.bytes());
         if (isRawBytes) {
-            return new SchemaAndValue(root.schema(), ConnectValues.toLogical(root.schema(), bytes));
+            return new SchemaAndValue(root.schema(), toConnect(root.schema(), bytes));
         }
         var in = new AvroValueInput(bytes);
         Object value = root.step().read(in);
@@ -74,6 +79,14 @@ final class AvroPayloadReader implements PayloadReader {
     }
 
     private Mapping map(org.apache.avro.Schema avro, boolean isOptional) {
+        Mapping mapping = withoutDefault(avro, isOptional);
+        Object ownDefault = avro.getObjectProp(SchemaAttributes.DEFAULT);
+        return ownDefault == null || !ConnectValues.canHaveDefault(mapping.schema())
+                ? mapping
+                : withDefault(mapping, () -> new org.apache.avro.Schema.Field("value", avro, null, ownDefault));
+    }
+
+    private Mapping withoutDefault(org.apache.avro.Schema avro, boolean isOptional) {
         return switch (avro.getType()) {
             case UNION -> union(avro.getTypes());
             case RECORD -> record(avro, isOptional);
@@ -85,15 +98,32 @@ final class AvroPayloadReader implements PayloadReader {
             case NULL -> new Mapping(Schema.OPTIONAL_STRING_SCHEMA, _ -> null);
             default -> {
                 JsonNode attributes = attributes(avro);
-                Schema schema = SchemaAttributes.build(primitive(avro, attributes), attributes, isOptional);
-                var mapping = new Mapping(
-                        schema, in -> ConnectValues.toLogical(schema, readPrimitive(avro, schema.type(), in)));
-                Object ownDefault = avro.getObjectProp(SchemaAttributes.DEFAULT);
-                yield ownDefault == null
-                        ? mapping
-                        : withDefault(mapping, () -> new org.apache.avro.Schema.Field("value", avro, null, ownDefault));
+                SchemaBuilder builder = primitive(avro, attributes);
+                if (hasConfluentsName && builder.name() == null) {
+                    describeNamedType(avro, builder, attributes);
+                }
+                Schema schema = SchemaAttributes.build(builder, attributes, isOptional);
+                yield new Mapping(schema, in -> toConnect(schema, readPrimitive(avro, schema.type(), in)));
             }
         };
+    }
+
+    private Object toConnect(Schema schema, Object physical) {
+        Object value = ConnectValues.toLogical(schema, physical);
+        return hasConfluentsName && value instanceof byte[] bytes ? ByteBuffer.wrap(bytes) : value;
+    }
+
+    /** A sink that writes Avro with Confluent's library restores enums and fixed types from these parameters. */
+    private static void describeNamedType(org.apache.avro.Schema avro, SchemaBuilder builder, JsonNode attributes) {
+        if (avro.getType() == org.apache.avro.Schema.Type.ENUM) {
+            builder.parameter(ENUM, avro.getFullName());
+            avro.getEnumSymbols().forEach(symbol -> builder.parameter(ENUM + '.' + symbol, symbol));
+        } else if (avro.getType() == org.apache.avro.Schema.Type.FIXED) {
+            builder.parameter(AvroDeclaration.FIXED_SIZE, String.valueOf(avro.getFixedSize()));
+        } else {
+            return;
+        }
+        builder.name(attributes.path(SchemaAttributes.NAME).asText(avro.getFullName()));
     }
 
     private static JsonNode attributes(org.apache.avro.Schema avro) {
@@ -149,7 +179,11 @@ final class AvroPayloadReader implements PayloadReader {
     }
 
     private static String readString(AvroValueInput in) throws IOException {
-        return new String(in.readBytes(), StandardCharsets.UTF_8);
+        byte[] bytes = in.readBytes();
+        if (!Utf8.isWellFormed(bytes)) {
+            throw new DataException("the string is not valid UTF-8. Declare it as bytes in the producer's schema");
+        }
+        return new String(bytes, StandardCharsets.UTF_8);
     }
 
     /** A union of several types is a struct with one optional field for each. */
@@ -164,7 +198,7 @@ final class AvroPayloadReader implements PayloadReader {
                     only.schema(),
                     in -> in.readIndex(branches.size()) == index ? only.step().read(in) : null);
         }
-        SchemaBuilder builder = SchemaBuilder.struct().name(AvroDeclaration.NAMESPACE + "Union");
+        SchemaBuilder builder = SchemaBuilder.struct().name(AvroDeclaration.UNION);
         List<Step> steps = new ArrayList<>();
         for (org.apache.avro.Schema type : types) {
             Mapping member = map(type, true);
@@ -202,7 +236,10 @@ final class AvroPayloadReader implements PayloadReader {
                     fields.get(field.pos()).schema());
         }
         Schema schema = SchemaAttributes.build(builder, attributes, isOptional);
-        var mapping = new Mapping(schema, in -> readStruct(schema, fields, in));
+        var mapping = new Mapping(
+                schema,
+                in -> ConnectValues.struct(
+                        schema, field -> fields.get(field.index()).step().read(in)));
         records.put(use, mapping);
         return mapping;
     }
@@ -210,28 +247,20 @@ final class AvroPayloadReader implements PayloadReader {
     private List<Mapping> fields(org.apache.avro.Schema record) {
         if (!openRecords.add(record.getFullName())) {
             throw new DataException("the record " + record.getFullName()
-                    + " contains itself, which Connect's schemas cannot express. Use ByteArrayConverter");
+                    + " contains itself, which Connect's schemas cannot express. Use ByteArrayConverter, or "
+                    + ConverterSettings.INSTALL);
         }
         List<Mapping> fields = record.getFields().stream().map(this::field).toList();
         openRecords.remove(record.getFullName());
         return fields;
     }
 
-    private static Struct readStruct(Schema schema, List<Mapping> fields, AvroValueInput in) throws IOException {
-        var struct = new Struct(schema);
-        for (Field field : schema.fields()) {
-            try {
-                struct.put(field, fields.get(field.index()).step().read(in));
-            } catch (DataException e) {
-                throw ConnectValues.inField(field.name(), e);
-            }
-        }
-        return struct;
-    }
-
+    /** Avro's default is for records that lack the field. In Connect it would also replace null, so an optional field keeps only Connect's own. */
     private Mapping field(org.apache.avro.Schema.Field field) {
         Mapping mapping = map(field.schema(), false);
-        return field.hasDefaultValue() && ConnectValues.canHaveDefault(mapping.schema())
+        return field.hasDefaultValue()
+                        && !mapping.schema().isOptional()
+                        && ConnectValues.canHaveDefault(mapping.schema())
                 ? withDefault(mapping, () -> field)
                 : mapping;
     }

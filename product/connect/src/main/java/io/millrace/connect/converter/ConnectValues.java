@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.ConnectSchema;
@@ -27,6 +29,24 @@ final class ConnectValues {
 
     interface FieldAction {
         void accept(Field field, @Nullable Object value) throws IOException;
+    }
+
+    interface FieldSource<E extends Exception> {
+        @Nullable
+        Object read(Field field) throws E;
+    }
+
+    /** Reads the fields in their order, and adds the name of the field to a failure. */
+    static <E extends Exception> Struct struct(Schema schema, FieldSource<E> source) throws E {
+        List<@Nullable Object> values = new ArrayList<>(schema.fields().size());
+        for (Field field : schema.fields()) {
+            try {
+                values.add(source.read(field));
+            } catch (DataException e) {
+                throw inField(field.name(), e);
+            }
+        }
+        return NullKeepingStruct.of(schema, values);
     }
 
     /** The schema of a value that has none. */
@@ -138,17 +158,26 @@ final class ConnectValues {
 
     /** Requires {@link #canHaveDefault}. */
     static Schema withDefault(Schema schema, @Nullable Object value) {
+        return copy(schema, value, schema.version());
+    }
+
+    static Schema withVersion(Schema schema, int version) {
+        return copy(schema, schema.defaultValue(), version);
+    }
+
+    private static Schema copy(Schema schema, @Nullable Object defaultValue, @Nullable Integer version) {
+        boolean isStruct = schema.type() == Schema.Type.STRUCT;
         return new ConnectSchema(
                 schema.type(),
                 schema.isOptional(),
-                value,
+                defaultValue,
                 schema.name(),
-                schema.version(),
+                version,
                 schema.doc(),
                 schema.parameters(),
-                null,
+                isStruct ? schema.fields() : null,
                 schema.type() == Schema.Type.MAP ? schema.keySchema() : null,
-                schema.type().isPrimitive() ? null : schema.valueSchema());
+                isStruct || schema.type().isPrimitive() ? null : schema.valueSchema());
     }
 
     /** Whether a schema has a default that JSON can express. It has no NaN or infinity. */

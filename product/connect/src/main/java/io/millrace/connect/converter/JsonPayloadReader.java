@@ -15,48 +15,27 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Decimal;
-import org.apache.kafka.connect.data.Field;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Decodes JSON as values of a schema of Connect. An absent property gets the default, and null stays null. */
-record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) implements PayloadReader {
-    private static final Logger LOG = LoggerFactory.getLogger(JsonPayloadReader.class);
-
+record JsonPayloadReader(Schema schema, AllowedLosses losses) implements PayloadReader {
     static final ObjectReader EXACT = SchemaJson.reader(4 * SchemaLimits.DEPTH_MAX)
             .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
 
-    JsonPayloadReader(String id, Schema schema) {
-        this(id, schema, new AtomicBoolean());
-    }
-
     @Override
     public SchemaAndValue read(FramedBytes.Payload payload) throws IOException {
         JsonNode json = EXACT.readTree(Utils.toArray(payload.bytes()));
-        return new SchemaAndValue(schema, value(schema, json, this::warnOfUndeclared));
+        return new SchemaAndValue(schema, value(schema, json, losses));
     }
 
-    private void warnOfUndeclared(String name) {
-        if (!hasWarned.getAndSet(true)) {
-            LOG.warn(
-                    "Leaving out the property {}, and any other that the JSON Schema {} does not declare. Add them to it",
-                    SchemaJson.excerpt(new TextNode(name)),
-                    id);
-        }
-    }
-
-    /** @param leftOut gets the names of properties that their struct lacks */
-    static @Nullable Object value(Schema schema, JsonNode json, Consumer<String> leftOut) {
+    static @Nullable Object value(Schema schema, JsonNode json, AllowedLosses losses) {
         if (json.isMissingNode()) {
             return ConnectValues.orDefault(schema, schema.defaultValue());
         }
@@ -67,19 +46,22 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
             return null;
         }
         try {
-            return ConnectValues.toLogical(schema, present(schema, json, leftOut));
+            return ConnectValues.toLogical(schema, present(schema, json, losses));
         } catch (ArithmeticException | IllegalArgumentException e) {
             throw new DataException(SchemaJson.excerpt(json) + " does not fit its schema: " + e.getMessage(), e);
         }
     }
 
-    private static Object present(Schema schema, JsonNode json, Consumer<String> leftOut) {
+    private static Object present(Schema schema, JsonNode json, AllowedLosses losses) {
         return switch (schema.type()) {
             case INT8, INT16, INT32, INT64 -> ConnectValues.integer(schema.type(), integer(json));
-            case FLOAT32 -> finite(number(json).floatValue());
-            case FLOAT64 -> finite(number(json).doubleValue());
+            case FLOAT32 -> floating(json, number(json).floatValue(), losses);
+            case FLOAT64 -> floating(json, number(json).doubleValue(), losses);
             case BOOLEAN -> expect(json, json.isBoolean(), "a boolean").booleanValue();
-            case STRING -> json.isTextual() ? json.textValue() : json.toString();
+            case STRING ->
+                JsonSchemaMapping.isJsonText(schema)
+                        ? json.toString()
+                        : expect(json, json.isTextual(), "a string").textValue();
             case BYTES ->
                 json.isNumber() && Decimal.LOGICAL_NAME.equals(schema.name())
                         ? ConnectValues.scaled(schema, json.decimalValue())
@@ -88,11 +70,11 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
             case ARRAY -> {
                 List<@Nullable Object> list = new ArrayList<>();
                 expect(json, json.isArray(), "an array")
-                        .forEach(each -> list.add(value(schema.valueSchema(), each, leftOut)));
+                        .forEach(each -> list.add(value(schema.valueSchema(), each, losses)));
                 yield list;
             }
-            case MAP -> map(schema, expect(json, json.isContainerNode(), "a map"), leftOut);
-            case STRUCT -> struct(schema, expect(json, json.isObject(), "an object"), leftOut);
+            case MAP -> map(schema, expect(json, json.isContainerNode(), "a map"), losses);
+            case STRUCT -> struct(schema, expect(json, json.isObject(), "an object"), losses);
         };
     }
 
@@ -108,11 +90,30 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
                 .longValue();
     }
 
-    private static Number finite(Number number) {
-        if (Double.isInfinite(number.doubleValue())) {
+    private static Number floating(JsonNode json, Number nearest, AllowedLosses losses) {
+        if (Double.isInfinite(nearest.doubleValue())) {
             throw new ArithmeticException("it is too large");
         }
-        return number;
+        if (!losses.digits() && !keepsDigits(json, nearest)) {
+            throw AllowedLosses.rounded(SchemaJson.excerpt(json), nearest);
+        }
+        return nearest;
+    }
+
+    /**
+     * Few decimal fractions have an exact double, and libraries print the same double with different lengths, such as 0.1 and
+     * 0.10000000000000001. So a fraction counts as kept if the double differs by less than one unit of its last digit.
+     */
+    private static boolean keepsDigits(JsonNode json, Number nearest) {
+        BigDecimal given = json.decimalValue();
+        if (nearest.doubleValue() == 0) {
+            return given.signum() == 0;
+        }
+        if (new BigDecimal(nearest.toString()).compareTo(given) == 0) {
+            return true;
+        }
+        BigDecimal unit = json.isIntegralNumber() ? BigDecimal.ONE : given.ulp();
+        return new BigDecimal(nearest.doubleValue()).subtract(given).abs().compareTo(unit) < 0;
     }
 
     private static JsonNode expect(JsonNode json, boolean fits, String expected) {
@@ -122,34 +123,25 @@ record JsonPayloadReader(String id, Schema schema, AtomicBoolean hasWarned) impl
         return json;
     }
 
-    private static Object map(Schema schema, JsonNode json, Consumer<String> leftOut) {
+    private static Object map(Schema schema, JsonNode json, AllowedLosses losses) {
         Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
         if (json.isObject()) {
             json.forEachEntry((key, value) -> map.put(
-                    value(schema.keySchema(), new TextNode(key), leftOut),
-                    value(schema.valueSchema(), value, leftOut)));
+                    value(schema.keySchema(), new TextNode(key), losses), value(schema.valueSchema(), value, losses)));
         } else {
             json.forEach(entry -> map.put(
-                    value(schema.keySchema(), entry.path("key"), leftOut),
-                    value(schema.valueSchema(), entry.path("value"), leftOut)));
+                    value(schema.keySchema(), entry.path("key"), losses),
+                    value(schema.valueSchema(), entry.path("value"), losses)));
         }
         return map;
     }
 
-    private static Struct struct(Schema schema, JsonNode json, Consumer<String> leftOut) {
+    private static Struct struct(Schema schema, JsonNode json, AllowedLosses losses) {
         json.forEachEntry((name, _) -> {
-            if (schema.field(name) == null) {
-                leftOut.accept(name);
+            if (schema.field(name) == null && !losses.fields()) {
+                throw AllowedLosses.droppedField("the property " + SchemaJson.excerpt(new TextNode(name)));
             }
         });
-        var struct = new Struct(schema);
-        for (Field field : schema.fields()) {
-            try {
-                struct.put(field, value(field.schema(), json.path(field.name()), leftOut));
-            } catch (DataException e) {
-                throw ConnectValues.inField(field.name(), e);
-            }
-        }
-        return struct;
+        return ConnectValues.struct(schema, field -> value(field.schema(), json.path(field.name()), losses));
     }
 }

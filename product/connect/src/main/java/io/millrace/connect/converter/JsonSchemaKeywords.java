@@ -183,6 +183,13 @@ final class JsonSchemaKeywords {
                 : MissingNode.getInstance();
     }
 
+    /** Tests if const or enum restricts a part to strings, and possibly null. */
+    static boolean allowsOnlyStrings(JsonNode part) {
+        return part.path("const").isTextual()
+                || (part.path("enum").isArray()
+                        && part.path("enum").valueStream().allMatch(each -> each.isTextual() || each.isNull()));
+    }
+
     private static boolean hasOnlyLiterals(JsonNode choice) {
         JsonNode values = choice.path("enum");
         return (choice.path("const").isValueNode()

@@ -1,6 +1,7 @@
 package io.millrace.connect.converter;
 
 import static io.millrace.connect.converter.JsonSchemaKeywords.addsNothing;
+import static io.millrace.connect.converter.JsonSchemaKeywords.allowsOnlyStrings;
 import static io.millrace.connect.converter.JsonSchemaKeywords.choices;
 import static io.millrace.connect.converter.JsonSchemaKeywords.choicesBesideNull;
 import static io.millrace.connect.converter.JsonSchemaKeywords.describesMore;
@@ -18,7 +19,6 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.connect.converter.JsonSchemaReferences.Target;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaJson;
@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
 /** Derives Connect's schema from a JSON Schema of any producer. What Connect cannot express becomes a string with the JSON text. */
 final class JsonSchemaMapping {
     private static final Logger LOG = LoggerFactory.getLogger(JsonSchemaMapping.class);
-    private static final Schema JSON_TEXT = Schema.OPTIONAL_STRING_SCHEMA;
+    private static final Schema JSON_TEXT =
+            SchemaBuilder.string().name("io.millrace.connect.Json").optional().build();
 
     /** References can multiply the size of a schema. The deeper parts of a larger one become text. */
     private static final int PARTS_MAX = 100_000;
@@ -60,10 +61,13 @@ final class JsonSchemaMapping {
 
     private final Set<JsonNode> open = Collections.newSetFromMap(new IdentityHashMap<>());
     private final boolean isOfConverter;
+    private final boolean hasConfluentsName;
     private int parts;
     private int depthMax = Integer.MAX_VALUE;
 
-    private JsonSchemaMapping(JsonNode root, List<SchemaText.Import> imports) throws InvalidSchemaException {
+    private JsonSchemaMapping(JsonNode root, List<SchemaText.Import> imports, boolean hasConfluentsName)
+            throws InvalidSchemaException {
+        this.hasConfluentsName = hasConfluentsName;
         Map<String, JsonNode> files = new HashMap<>();
         for (SchemaText.Import each : imports) {
             files.put(each.name(), SchemaJson.read(JsonPayloadReader.EXACT, each.text()));
@@ -74,16 +78,34 @@ final class JsonSchemaMapping {
         this.isOfConverter = root.findValue(JsonPayloadWriter.INDEX) != null;
     }
 
-    static Schema of(SchemaText text) throws InvalidSchemaException {
+    static Schema of(SchemaText text, boolean hasConfluentsName) throws InvalidSchemaException {
         JsonNode document = SchemaJson.read(JsonPayloadReader.EXACT, text.text());
-        var mapping = new JsonSchemaMapping(document, text.imports());
+        var mapping = new JsonSchemaMapping(document, text.imports(), hasConfluentsName);
         Schema schema = mapping.map(document, document, false);
         for (int depth = SHORTENED_DEPTH; mapping.parts > PARTS_MAX; depth /= 2) {
             mapping.parts = 0;
             mapping.depthMax = depth;
             schema = depth == 0 ? JSON_TEXT : mapping.map(document, document, false);
         }
+        if (hasConfluentsName) {
+            refuseJsonText(schema, "the value");
+        }
         return schema;
+    }
+
+    static boolean isJsonText(Schema schema) {
+        return JSON_TEXT.name().equals(schema.name());
+    }
+
+    /** Confluent's converter has no JSON text. It maps such parts to structs, or leaves them out. */
+    private static void refuseJsonText(Schema schema, String place) {
+        if (isJsonText(schema)) {
+            throw new UnmatchedMappingException(place + ", whose schema has no single type,");
+        } else if (schema.type() == Schema.Type.STRUCT) {
+            schema.fields().forEach(field -> refuseJsonText(field.schema(), "the property '" + field.name() + "'"));
+        } else if (!schema.type().isPrimitive()) {
+            refuseJsonText(schema.valueSchema(), place);
+        }
     }
 
     /** Returns false if there are too many. */
@@ -109,8 +131,9 @@ final class JsonSchemaMapping {
         } else if (!part.has("type") && (part.has("oneOf") || part.has("anyOf"))) {
             List<JsonNode> others = choicesBesideNull(part);
             boolean hasNull = others.size() < choices(part).size();
-            schema = map(
-                    document, others.size() == 1 ? others.getFirst() : typeOfLiterals(others), isOptional || hasNull);
+            schema = others.size() == 1
+                    ? map(document, others.getFirst(), isOptional || hasNull)
+                    : choice(document, others, isOptional || hasNull);
         } else {
             schema = typed(document, part, isOptional);
         }
@@ -126,6 +149,21 @@ final class JsonSchemaMapping {
         // Not each draft applies a type beside a reference, and a float would round large integers.
         boolean mayRound = types(part).contains("integer") && schema.type() == Schema.Type.FLOAT64;
         return mayRound ? JSON_TEXT : withDefault(schema, part.path("default"));
+    }
+
+    /** Confluent's converter has a struct for each choice, also if all branches have one type. */
+    private Schema choice(JsonNode document, List<JsonNode> branches, boolean isOptional) {
+        if (hasConfluentsName) {
+            return JSON_TEXT;
+        }
+        Schema ofLiterals = map(document, typeOfLiterals(branches), isOptional);
+        boolean hasOnlyStrings = isJsonText(ofLiterals)
+                && branches.stream().allMatch(branch -> isPlainString(map(document, branch, false)));
+        return hasOnlyStrings ? Schema.OPTIONAL_STRING_SCHEMA : ofLiterals;
+    }
+
+    private static boolean isPlainString(Schema schema) {
+        return schema.type() == Schema.Type.STRING && !isJsonText(schema);
     }
 
     private Schema referenced(JsonNode document, String reference, boolean isOptional) {
@@ -213,6 +251,9 @@ final class JsonSchemaMapping {
         if (!hasSameContents(one, other)) {
             return JSON_TEXT;
         }
+        if (isJsonText(one) != isJsonText(other)) {
+            return isJsonText(one) ? other : one;
+        }
         return one.isOptional() && !other.isOptional() ? other : one;
     }
 
@@ -265,9 +306,10 @@ final class JsonSchemaMapping {
                                         : map(document, part.path("additionalProperties"), false));
             default -> null;
         };
-        return builder == null
-                ? JSON_TEXT
-                : SchemaAttributes.build(builder, attributes(part), isOptional || types.size() < all.size());
+        if (builder == null) {
+            return allowsOnlyStrings(part) ? Schema.OPTIONAL_STRING_SCHEMA : JSON_TEXT;
+        }
+        return SchemaAttributes.build(builder, attributes(part), isOptional || types.size() < all.size());
     }
 
     private static JsonNode attributes(JsonNode part) {
@@ -309,13 +351,7 @@ final class JsonSchemaMapping {
         }
         try {
             return ConnectValues.withDefault(
-                    schema,
-                    JsonPayloadReader.value(
-                            schema,
-                            value,
-                            name -> LOG.warn(
-                                    "Leaving the undeclared property {} out of a default of a JSON Schema",
-                                    SchemaJson.excerpt(new TextNode(name)))));
+                    schema, JsonPayloadReader.value(schema, value, new AllowedLosses(false, true)));
         } catch (DataException e) {
             // JSON Schema allows a default that does not fit its schema.
             LOG.warn("Ignoring a default of a JSON Schema: {}", e.getMessage());

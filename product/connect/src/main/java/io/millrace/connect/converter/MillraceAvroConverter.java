@@ -1,10 +1,11 @@
 package io.millrace.connect.converter;
 
 import io.millrace.formats.avro.AvroSchema;
-import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
 import io.millrace.formats.schema.SchemaType;
+import java.util.List;
+import java.util.function.Consumer;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.data.Schema;
 
@@ -18,22 +19,32 @@ public class MillraceAvroConverter extends RegistryConverter {
 
     @Override
     public final ConfigDef config() {
-        return super.config()
+        ConfigDef keys = super.config()
                 .define(
                         ATTRIBUTES,
                         ConfigDef.Type.BOOLEAN,
                         true,
                         ConfigDef.Importance.LOW,
                         "Keeps Connect's names and parameters in the schema.");
+        for (String key : List.of(
+                "enhanced.avro.schema.support",
+                "scrub.invalid.names",
+                "discard.type.doc.default",
+                "allow.optional.map.keys")) {
+            ConverterSettings.fix(keys, key, ConfigDef.Type.BOOLEAN, false, ConverterSettings.FIXED_TYPES);
+        }
+        return keys;
     }
 
     @Override
     final PayloadWriter writer(Schema schema, ConverterSettings settings) {
-        return new AvroPayloadWriter(schema, AvroDeclaration.of(schema, settings.getBoolean(ATTRIBUTES)));
+        Consumer<Schema> check =
+                hasConfluentsName() ? part -> AvroDeclaration.requireConfluentsForm(part, settings.isKey()) : _ -> {};
+        return new AvroPayloadWriter(schema, AvroDeclaration.of(schema, settings.getBoolean(ATTRIBUTES), check));
     }
 
     @Override
-    final PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) {
-        return new AvroPayloadReader(((AvroSchema) schema).definition());
+    final PayloadReader reader(SchemaText text, ParsedSchema schema, ConverterSettings settings) {
+        return new AvroPayloadReader(((AvroSchema) schema).definition(), hasConfluentsName());
     }
 }

@@ -1,6 +1,5 @@
 package io.millrace.connect.converter;
 
-import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
@@ -22,7 +21,7 @@ public class MillraceJsonSchemaConverter extends RegistryConverter {
 
     @Override
     public final ConfigDef config() {
-        return super.config()
+        ConfigDef keys = super.config()
                 .define(
                         OPEN_OBJECTS,
                         ConfigDef.Type.BOOLEAN,
@@ -36,6 +35,13 @@ public class MillraceJsonSchemaConverter extends RegistryConverter {
                         ConfigDef.CaseInsensitiveValidString.in(NUMERIC, "BASE64"),
                         Importance.LOW,
                         "Writes decimals as numbers or as bytes.");
+        ConverterSettings.fix(
+                keys,
+                "use.optional.for.nonrequired",
+                ConfigDef.Type.BOOLEAN,
+                true,
+                "a property that is not required is always optional");
+        return keys;
     }
 
     @Override
@@ -47,7 +53,8 @@ public class MillraceJsonSchemaConverter extends RegistryConverter {
     }
 
     @Override
-    final PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) throws InvalidSchemaException {
-        return new JsonPayloadReader(id.toString(), JsonSchemaMapping.of(text));
+    final PayloadReader reader(SchemaText text, ParsedSchema schema, ConverterSettings settings)
+            throws InvalidSchemaException {
+        return new JsonPayloadReader(JsonSchemaMapping.of(text, hasConfluentsName()), settings.allowedLosses());
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.connect.converter;
 
 import io.millrace.formats.protobuf.ProtobufSchema;
-import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaText;
@@ -21,7 +20,7 @@ public class MillraceProtobufConverter extends RegistryConverter {
     }
 
     @Override
-    final PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) {
-        return new ProtobufPayloadReader((ProtobufSchema) schema);
+    final PayloadReader reader(SchemaText text, ParsedSchema schema, ConverterSettings settings) {
+        return new ProtobufPayloadReader((ProtobufSchema) schema, hasConfluentsName(), settings.allowedLosses());
     }
 }

@@ -81,8 +81,8 @@ final class ProtobufLogicalValues {
                 && message.getAllFields().isEmpty();
     }
 
-    /** Drops what is finer than a millisecond. A decimal is read as text if the schema is that of a string. */
-    static Object read(Schema schema, Message message) {
+    /** A decimal is read as text if the schema is that of a string. */
+    static Object read(Schema schema, Message message, AllowedLosses losses) {
         String type = message.getDescriptorForType().getFullName();
         try {
             return switch (type) {
@@ -98,12 +98,13 @@ final class ProtobufLogicalValues {
                             Math.toIntExact(Duration.ofHours(part(message, 0))
                                     .plusMinutes(part(message, 1))
                                     .plusSeconds(part(message, 2))
-                                    .plusMillis(part(message, 3) / NANOS_PER_MILLI)
+                                    .plusMillis(millis(part(message, 3), losses))
                                     .toMillis()));
                 default ->
                     Timestamp.toLogical(
                             schema,
-                            Instant.ofEpochSecond((Long) field(message, 0), part(message, 1))
+                            Instant.ofEpochSecond((Long) field(message, 0))
+                                    .plusMillis(millis(part(message, 1), losses))
                                     .toEpochMilli());
             };
         } catch (DateTimeException | ArithmeticException e) {
@@ -111,10 +112,23 @@ final class ProtobufLogicalValues {
         }
     }
 
-    private static Object decimal(Schema schema, Message message) {
+    private static int millis(int nanos, AllowedLosses losses) {
+        int millis = Math.floorDiv(nanos, NANOS_PER_MILLI);
+        if (nanos % NANOS_PER_MILLI != 0 && !losses.digits()) {
+            throw AllowedLosses.rounded("Connect's times have milliseconds, so " + nanos + " ns", millis + " ms");
+        }
+        return millis;
+    }
+
+    /** Returns a decimal with the scale that the record has. */
+    static BigDecimal decimal(Message message) {
         var unscaled = (ByteString) field(message, 0);
-        var number = new BigDecimal(
+        return new BigDecimal(
                 unscaled.isEmpty() ? BigInteger.ZERO : new BigInteger(unscaled.toByteArray()), part(message, 2));
+    }
+
+    private static Object decimal(Schema schema, Message message) {
+        BigDecimal number = decimal(message);
         return schema.type() == Schema.Type.STRING ? number.toString() : ConnectValues.scaled(schema, number);
     }
 

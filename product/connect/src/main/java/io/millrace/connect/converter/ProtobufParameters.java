@@ -21,8 +21,8 @@ final class ProtobufParameters {
     /** The {@link SchemaAttributes#TYPE} of a message with a key and a value. */
     static final String ENTRY = "entry";
 
-    private static final String PREFIX = SchemaAttributes.PARAMETERS + '.';
-    private static final String PRECISION = "precision";
+    static final String PREFIX = SchemaAttributes.PARAMETERS + '.';
+    static final String PRECISION = "precision";
 
     private ProtobufParameters() {}
 

@@ -1,5 +1,6 @@
 package io.millrace.connect.converter;
 
+import com.google.common.base.Throwables;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.millrace.formats.parser.SchemaParser;
@@ -10,6 +11,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.registry.VersionedSchema;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
@@ -21,21 +23,26 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.config.ConfigDef;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.storage.Converter;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Converts keys or values that start with the id of a schema in a registry. It asks the registry once for each schema and subject. The
  * thread of one task owns it.
  */
 public abstract class RegistryConverter implements Converter {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryConverter.class);
     private static final int CACHED_MAX = 1_000;
 
     /** Kafka Connect does not tell a converter the partition and the offset. Its default for dead letters needs three brokers. */
@@ -45,7 +52,10 @@ public abstract class RegistryConverter implements Converter {
 
     private record Writing(PayloadWriter writer, Optional<String> recordName) {}
 
-    private record Reading(ParsedSchema schema, PayloadReader reader) {}
+    private record Reading(SchemaSource source, ParsedSchema schema, PayloadReader reader) {}
+
+    /** The same schema can be different versions in the subjects of different topics. */
+    private record Origin(String topic, SchemaId id, Schema schema) {}
 
     private record Target(String subject, Schema schema) {}
 
@@ -55,6 +65,7 @@ public abstract class RegistryConverter implements Converter {
     private final Cache<Schema, Writing> writings = cache();
     private final Cache<Target, Registered> registered = cache();
     private final Cache<SchemaId, Reading> readings = cache();
+    private final Cache<Origin, Schema> versioned = cache();
     private RegistryClient registry = new RegistryClient(WorkerRegistry::send);
     private RecordPart part = RecordPart.VALUE;
     private @Nullable ConverterSettings settings;
@@ -73,7 +84,41 @@ public abstract class RegistryConverter implements Converter {
 
     abstract PayloadWriter writer(Schema schema, ConverterSettings settings) throws IOException, InvalidSchemaException;
 
-    abstract PayloadReader reader(SchemaId id, SchemaText text, ParsedSchema schema) throws InvalidSchemaException;
+    abstract PayloadReader reader(SchemaText text, ParsedSchema schema, ConverterSettings settings)
+            throws InvalidSchemaException;
+
+    final boolean hasConfluentsName() {
+        return this instanceof ConfluentName;
+    }
+
+    /** Returns the reason why a connector cannot use this converter with these settings. It changes nothing, and reaches no registry. */
+    public final Optional<String> refusal(Map<String, ?> given, boolean isKey, boolean isSource) {
+        if (isSource && onlyReads()) {
+            return Optional.of(writingRefusal(isKey ? RecordPart.KEY : RecordPart.VALUE));
+        }
+        try {
+            var _ = new ConverterSettings(config(), given, isKey);
+            return Optional.empty();
+        } catch (ConfigException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Only the schemas for Avro equal Confluent's. Another schema has another id, which is part of the key and so decides the partition. */
+    private boolean onlyReads() {
+        return hasConfluentsName() && type != SchemaType.AVRO;
+    }
+
+    private String writingRefusal(RecordPart written) {
+        return "Confluent's " + getClass().getSimpleName() + " is not installed, and the included one writes other"
+                + " schemas, so keys would move to other partitions in topics that Confluent's has written. "
+                + alternatives(written);
+    }
+
+    private String alternatives(RecordPart converted) {
+        return "To use Millrace's mapping, set " + converted.label() + ".converter="
+                + getClass().getSuperclass().getSimpleName() + ". Otherwise " + ConverterSettings.INSTALL;
+    }
 
     @Override
     public String version() {
@@ -100,7 +145,13 @@ public abstract class RegistryConverter implements Converter {
         if (value == null) {
             return null;
         }
+        if (onlyReads()) {
+            throw new ConnectException(writingRefusal(part));
+        }
         try {
+            if (schema == null && hasConfluentsName()) {
+                throw new UnmatchedMappingException("a value without a schema");
+            }
             Registered known = registered(topic, schema == null ? ConnectValues.schemaOf(value) : schema);
             return FramedBytes.withPrefix(
                     known.id(), known.writer().messageIndexes(), known.writer().write(value));
@@ -182,36 +233,80 @@ public abstract class RegistryConverter implements Converter {
                     .orElseThrow(() -> new DataException("it does not start with a schema id. Set " + part.label()
                             + ".converter to the converter for its format, such as JsonConverter or StringConverter"));
             Reading reading = reading(framed.id());
-            return reading.reader().read(framed.payload(reading.schema()));
+            FramedBytes.Payload payload = framed.payload(reading.schema());
+            SchemaAndValue read = reading.reader().read(payload);
+            return read.schema().version() == null
+                    ? withVersion(read, new Origin(topic, framed.id(), read.schema()), reading, payload)
+                    : read;
         } catch (IOException | InvalidSchemaException | SchemaMismatchException | DataException e) {
             throw new DataException(failure("read", topic, e) + UNREADABLE_ADVICE, e);
         }
     }
 
+    /** Sinks that write files compare the versions of schemas, to find the newest. */
+    private SchemaAndValue withVersion(
+            SchemaAndValue read, Origin origin, Reading reading, FramedBytes.Payload payload) {
+        Schema schema = versioned.getIfPresent(origin);
+        if (schema == null) {
+            schema = settings()
+                    .findSubject(origin.topic(), reading.schema().recordName(payload.messageIndexes()))
+                    .flatMap(subject -> version(subject, origin.id(), reading.source()))
+                    .map(version -> ConnectValues.withVersion(read.schema(), version))
+                    .orElse(read.schema());
+            versioned.put(origin, schema);
+        }
+        if (schema.version() == null) {
+            return read;
+        }
+        return new SchemaAndValue(
+                schema,
+                read.value() instanceof Struct struct
+                        ? ConnectValues.struct(schema, field -> struct.getWithoutDefault(field.name()))
+                        : read.value());
+    }
+
+    /** A record is whole without a version, and a copy of a topic often has no subject. A sink that needs the version fails. */
+    private Optional<Integer> version(String subject, SchemaId id, SchemaSource source) {
+        String reason;
+        try {
+            Optional<VersionedSchema> found = registry.lookUpWithDeleted(subject, source);
+            if (found.isPresent()) {
+                return found.map(VersionedSchema::version);
+            }
+            reason = "the subject does not have that schema";
+        } catch (IOException e) {
+            if (!(e instanceof RegistryErrorException error) || isTemporary(error.status())) {
+                throw registryFailure("the version of schema " + id, e);
+            }
+            reason = error.getMessage();
+        }
+        LOG.info("The sink gets schema {} without a version in subject '{}': {}", id, subject, reason);
+        return Optional.empty();
+    }
+
     private Reading reading(SchemaId id) throws InvalidSchemaException {
         Reading reading = readings.getIfPresent(id);
         if (reading == null) {
-            SchemaText text = fetch(id);
+            SchemaSource source;
+            SchemaText text;
+            try {
+                source = registry.schema(id)
+                        .orElseThrow(() -> new DataException("the registry has no schema " + id
+                                + ". If the producer uses another registry, set " + urlKey()));
+                text = registry.withImports(source);
+            } catch (IOException e) {
+                throw registryFailure("schema " + id, e);
+            }
             if (text.type() != type) {
                 throw new DataException(
                         "its schema " + id + " is " + text.type().label() + ". Set " + part.label()
                                 + ".converter to the converter for that format");
             }
             ParsedSchema parsed = SchemaParser.parse(text);
-            reading = new Reading(parsed, reader(id, text, parsed));
+            reading = new Reading(source, parsed, reader(text, parsed, settings()));
             readings.put(id, reading);
         }
         return reading;
-    }
-
-    private SchemaText fetch(SchemaId id) throws InvalidSchemaException {
-        try {
-            return registry.withImports(registry.schema(id)
-                    .orElseThrow(() -> new DataException("the registry has no schema " + id
-                            + ". If the producer uses another registry, set " + urlKey())));
-        } catch (IOException e) {
-            throw registryFailure("schema " + id, e);
-        }
     }
 
     private String urlKey() {
@@ -246,7 +341,12 @@ public abstract class RegistryConverter implements Converter {
 
     private String failure(String action, String topic, Exception cause) {
         return "Cannot " + action + " a " + part.label() + " of topic '" + topic + "' as " + type.label() + ": "
-                + Objects.toString(cause.getMessage(), "it ends too early");
+                + Objects.toString(cause.getMessage(), "it ends too early")
+                + (isUnmatched(cause) ? ". " + alternatives(part) : "");
+    }
+
+    private static boolean isUnmatched(Exception failure) {
+        return Throwables.getRootCause(failure) instanceof UnmatchedMappingException;
     }
 
     private ConverterSettings settings() {

@@ -10,7 +10,6 @@ import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.Worker;
 import org.apache.kafka.connect.runtime.WorkerConfig;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
-import org.apache.kafka.connect.runtime.isolation.Plugins;
 import org.apache.kafka.connect.runtime.rest.RestClient;
 import org.apache.kafka.connect.storage.Converter;
 import org.apache.kafka.connect.storage.KafkaConfigBackingStore;
@@ -24,7 +23,7 @@ import org.apache.kafka.connect.util.SharedTopicAdmin;
  * @param hasDefaultTransactions whether sources write in transactions without the user having chosen that
  */
 public record HerderAssembly(
-        DistributedConfig config, Plugins plugins, boolean hasDefaultTransactions, LogLevels levels) {
+        DistributedConfig config, WorkerPlugins plugins, boolean hasDefaultTransactions, LogLevels levels) {
     /**
      * @param url that the worker advertises
      * @param client for requests to other workers

@@ -22,6 +22,7 @@ import org.apache.avro.io.EncoderFactory;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
@@ -121,7 +122,10 @@ class AvroConverterTest extends ConverterContract {
                 .build();
         Struct value = new Struct(schema).put("labels", Map.of()).put("rounded", new BigDecimal("12E+2"));
 
-        assertThat(read(write("t", schema, value)).value()).isEqualTo(value);
+        SchemaAndValue read = read(write("t", schema, value));
+
+        assertThat(read.schema()).isEqualTo(schema);
+        assertThat(plain(read.value())).isEqualTo(plain(value));
     }
 
     @Test
@@ -146,6 +150,25 @@ class AvroConverterTest extends ConverterContract {
         assertThat(event.get("price")).isEqualTo(new BigDecimal("12.50"));
         assertThat(event.get("day")).isEqualTo(Date.toLogical(Date.SCHEMA, 3));
         assertThat(event.get("sizes")).isEqualTo(List.of(1L, 2L));
+    }
+
+    @Test
+    void givesANullableFieldNoDefaultThatCouldReplaceNull() throws IOException {
+        String schema = """
+                {"type": "record", "name": "Order", "fields": [{"name": "status", "type": ["string", "null"], "default": "new"}]}""";
+
+        SchemaAndValue order = read(framed("orders", schema, new byte[] {2}));
+
+        assertThat(((Struct) order.value()).get("status")).isNull();
+        assertThat(order.schema().field("status").schema()).isEqualTo(Schema.OPTIONAL_STRING_SCHEMA);
+    }
+
+    @Test
+    void failsAStringThatIsNotUtf8() throws IOException {
+        byte[] latin1 = framed("text", "\"string\"", HexFormat.of().parseHex("02e9"));
+
+        assertThatThrownBy(() -> read(latin1)).hasMessageContaining("not valid UTF-8");
+        assertThat(read(write("t", Schema.STRING_SCHEMA, "é\ufffd")).value()).isEqualTo("é\ufffd");
     }
 
     @Test

@@ -153,8 +153,8 @@ abstract class ConverterContract {
         byte[] record = write("orders", schema, new Struct(schema));
 
         var read = (Struct) read(record).value();
-        assertThat(read.getWithoutDefault("price")).isNull();
-        assertThat(read.getWithoutDefault("note")).isNull();
+        assertThat(read.get("price")).isNull();
+        assertThat(read.get("note")).isNull();
         assertThat(read.getWithoutDefault("count")).isEqualTo(3);
         assertThat(read.schema().field("note").schema().defaultValue()).isEqualTo("none");
         assertThat(String.valueOf(decoded(record))).contains("count=3").doesNotContain("none", "9.9");
@@ -187,7 +187,10 @@ abstract class ConverterContract {
                     "orders",
                     envelope,
                     new Struct(envelope).put("before", order).put("after", order)));
-            assertThat(sink.toConnectData("orders", record).schema()).isEqualTo(envelope);
+            SchemaAndValue read = sink.toConnectData("orders", record);
+            assertThat(read.schema().fields()).isEqualTo(envelope.fields());
+            assertThat(read.schema().version()).isEqualTo(row.equals(first) ? 1 : 2);
+            assertThat(((Struct) read.value()).schema()).isSameAs(read.schema());
             assertThat(String.valueOf(decoded(record))).contains("price=12.5");
         }
 

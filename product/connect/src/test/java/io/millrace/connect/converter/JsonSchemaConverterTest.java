@@ -13,10 +13,13 @@ import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Utils;
@@ -153,7 +156,7 @@ class JsonSchemaConverterTest extends ConverterContract {
                 "'allOf': [BASE], 'if': {'properties': {'id': {'const': 1}}}, 'then': {'required': ['n']}",
                 "'allOf': [BASE, {'anyOf': [{'required': ['id']}, {'required': ['n']}]}]",
                 "'allOf': [{'anyOf': [BASE, {'type': 'null'}]}, {'properties': {'x': {}}}]",
-                "'type': 'object', 'properties': {'id': {'type': 'integer', 'allOf': [{'minimum': 1}]}, 'n': {}}, 'allOf': [{'dependencies': {'id': ['n']}}]"
+                "'type': 'object', 'properties': {'id': {'type': 'integer', 'allOf': [{'minimum': 1}]}, 'n': {'type': 'string'}}, 'allOf': [{'dependencies': {'id': ['n']}}]"
             })
     void readsTheFormsOfInheritance(String keywords) throws IOException {
         String base =
@@ -348,7 +351,8 @@ class JsonSchemaConverterTest extends ConverterContract {
 
     @Test
     void keepsAPartWhoseVersionANearerReferenceReplaces() throws IOException {
-        String address = "{\"type\": \"object\", \"additionalProperties\": false, \"properties\": {\"city\": {}%s}}";
+        String address =
+                "{\"type\": \"object\", \"additionalProperties\": false, \"properties\": {\"city\": {\"type\": \"string\"}%s}}";
         String holder = "{\"type\": \"object\", \"properties\": {\"to\": {\"$ref\": \"a.json\"}%s}}";
         registry.register("first", new SchemaSource(SchemaType.JSON, address.formatted("")), false);
         registry.register("second", new SchemaSource(SchemaType.JSON, address.formatted(", \"country\": {}")), false);
@@ -399,19 +403,60 @@ class JsonSchemaConverterTest extends ConverterContract {
     }
 
     @Test
-    void noticesTheFirstPropertyThatItLeavesOut() throws IOException {
-        var reader = new JsonPayloadReader(
-                "1",
-                SchemaBuilder.array(SchemaBuilder.struct()
-                                .field("a", Schema.INT64_SCHEMA)
-                                .build())
-                        .build());
+    void failsARecordWithAnUndeclaredPropertyUnlessDroppingIsAllowed() throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, """
+                {"type": "array", "items": {"type": "object", "properties": {"id": {"type": "integer"}}}}""");
+        byte[] record = framed(schema, "[{\"id\": 1}, {\"id\": 2, \"coupon\": \"WINTER\"}]");
 
-        reader.read(new FramedBytes.Payload(List.of(), ByteBuffer.wrap(Utils.utf8("[{\"a\": 1}]"))));
-        assertThat(reader.hasWarned()).isFalse();
-        reader.read(
-                new FramedBytes.Payload(List.of(), ByteBuffer.wrap(Utils.utf8("[{\"a\": 1}, {\"a\": 1, \"b\": 2}]"))));
-        assertThat(reader.hasWarned()).isTrue();
+        assertThat(plain(read(framed(schema, "[{\"id\": 1}, {}]")).value())).hasToString("[{id=1}, {id=null}]");
+        assertThatThrownBy(() -> read(record))
+                .isInstanceOf(DataException.class)
+                .hasMessageContainingAll("coupon", "allow.dropped.fields=true");
+        assertThat(plain(converter(Map.of("allow.dropped.fields", "true"))
+                        .toConnectData("t", record)
+                        .value()))
+                .hasToString("[{id=1}, {id=2}]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"9007199254740993", "1234567890123456770", "0.12345678901234567890123", "1e-999999999"})
+    void failsANumberThatADoubleWouldRoundUnlessRoundingIsAllowed(String json) throws IOException {
+        byte[] record = framed(new SchemaSource(SchemaType.JSON, "{\"type\": \"number\"}"), json);
+
+        assertThatThrownBy(() -> read(record)).hasMessageContainingAll("would become", "allow.rounding=true");
+        assertThat(converter(Map.of("allow.rounding", "true"))
+                        .toConnectData("t", record)
+                        .value())
+                .isEqualTo(Double.valueOf(json));
+    }
+
+    @Test
+    void readsDoublesAsCommonLibrariesPrintThem() throws IOException {
+        List<String> texts = new ArrayList<>(List.of("0", "0.1", "19.990", "1e23", "9007199254740992", "5e-324"));
+        new Random(RandomConnectData.SEED).doubles(200).forEach(fraction -> {
+            double number = Math.pow(10, 60 * fraction - 30);
+            texts.add(Double.toString(number));
+            texts.add(new BigDecimal(number).round(new MathContext(17)).toString());
+        });
+        var schema = new SchemaSource(SchemaType.JSON, "{\"type\": \"array\", \"items\": {\"type\": \"number\"}}");
+
+        assertThat(read(framed(schema, texts.toString())).value())
+                .as(where(0))
+                .isEqualTo(texts.stream().map(Double::valueOf).toList());
+    }
+
+    @Test
+    void keepsTheQuotesOfAStringOnlyWhereOtherTypesAreAllowed() throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, """
+                {"type": "object", "properties": {
+                  "any": {"type": "array", "items": {"type": ["string", "integer"]}},
+                  "symbol": {"enum": ["5", "6", null]},
+                  "text": {"anyOf": [{"type": "string", "format": "date"}, {"enum": ["5"]}]},
+                  "note": {"type": "string"}}}""");
+
+        assertThat(plain(read(framed(schema, """
+                {"any": ["5", 5], "symbol": "5", "text": "5", "note": "5"}""")).value())).hasToString("{any=[\"5\", 5], symbol=5, text=5, note=5}");
+        assertThatThrownBy(() -> read(framed(schema, "{\"note\": 5}"))).hasMessageContaining("5 is not a string");
     }
 
     @Test
@@ -436,7 +481,7 @@ class JsonSchemaConverterTest extends ConverterContract {
                 """, List.of(new SchemaReference("address.json", "address", 1)));
 
         var event = (Struct) read(framed(schema, """
-                {"id": 9007199254740993, "empty": null, "mixed": [1], "parent": {"id": 2}, "address": {"city": "Oslo"}, "other": 1}""")).value();
+                {"id": 9007199254740993, "empty": null, "mixed": [1], "parent": {"id": 2}, "address": {"city": "Oslo"}}""")).value();
 
         assertThat(String.valueOf(plain(event)))
                 .isEqualTo(

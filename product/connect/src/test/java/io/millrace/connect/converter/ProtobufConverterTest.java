@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.google.common.primitives.Bytes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.ListValue;
@@ -23,18 +24,24 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.SchemaBuilder;
+import org.apache.kafka.connect.data.SchemaProjector;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.data.Time;
 import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The judges are the decoder of {@code consume --decode} and the encoder of {@code produce}, which share no mapping with the converter. */
 class ProtobufConverterTest extends ConverterContract {
@@ -115,11 +122,13 @@ class ProtobufConverterTest extends ConverterContract {
         }
 
         assertThat(registry.versions("customers-value", false)).hasSize(7);
+        RegistryConverter reader = converter(Map.of("allow.dropped.fields", "true"));
         for (byte[] ofReader : records) {
             for (byte[] record : records) {
                 byte[] withReadersSchema = record.clone();
                 System.arraycopy(ofReader, 0, withReadersSchema, 0, FramedBytes.PREFIX_BYTES);
-                var row = (Struct) read(withReadersSchema).value();
+                var row =
+                        (Struct) reader.toConnectData("any", withReadersSchema).value();
                 assertThat(row.get("id")).isEqualTo("id");
                 assertThat(row.schema().fields())
                         .allSatisfy(field -> assertThat(row.get(field)).isIn(null, field.name()));
@@ -171,6 +180,51 @@ class ProtobufConverterTest extends ConverterContract {
     }
 
     @Test
+    void projectsAnOldRecordOnAVersionWithAddedFields() throws Exception {
+        String file = "syntax = \"proto3\"; message Order { int64 id = 1; %s }";
+        SchemaAndValue old = read(produced(file.formatted(""), 0, "{\"id\": 1}"));
+        SchemaAndValue added = read(produced(
+                file.formatted("string city = 2; repeated int32 sizes = 3; map<string, string> tags = 4;"), 0, "{}"));
+
+        assertThat(plain(SchemaProjector.project(old.schema(), old.value(), added.schema())))
+                .hasToString("{id=1, city=null, sizes=null, tags=null}");
+        assertThat(plain(added.value())).hasToString("{id=0, city=, sizes=[], tags={}}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"4807", "0a024807", "1207" + "0a0161" + "12024807"})
+    void failsARecordWithAFieldThatItsSchemaLacksUnlessDroppingIsAllowed(String hex) throws Exception {
+        byte[] record = Bytes.concat(produced("""
+                syntax = "proto3";
+                message Order { Line line = 1; map<string, Line> lines = 2; }
+                message Line { int32 count = 1; }""", 0, "{}"), HexFormat.of().parseHex(hex));
+
+        assertThatThrownBy(() -> read(record))
+                .isInstanceOf(DataException.class)
+                .hasMessageContainingAll("the number 9", "allow.dropped.fields=true");
+        assertThat(converter(Map.of("allow.dropped.fields", "true"))
+                        .toConnectData("t", record)
+                        .value())
+                .isInstanceOf(Struct.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"google.protobuf.Timestamp, 1970-01-01T00:00:01.002003Z", "google.type.TimeOfDay, 00:00:01.002003"})
+    void failsATimeWithMicrosecondsUnlessRoundingIsAllowed(String type, String time) throws Exception {
+        byte[] record = produced("""
+                syntax = "proto3";
+                import "google/protobuf/timestamp.proto";
+                import "google/type/timeofday.proto";
+                message Event { %s time = 1; }""".formatted(type), 0, "{\"time\": \"" + time + "\"}");
+
+        assertThatThrownBy(() -> read(record)).hasMessageContainingAll("field 'time'", "allow.rounding=true");
+        var event = (Struct) converter(Map.of("allow.rounding", "true"))
+                .toConnectData("t", record)
+                .value();
+        assertThat(event.get("time")).isEqualTo(Timestamp.toLogical(Timestamp.SCHEMA, 1002));
+    }
+
+    @Test
     void readsAStructAsJsonAndAnEmptyDateAsNull() throws Exception {
         var source = new SchemaSource(SchemaType.PROTOBUF, """
                 syntax = "proto3";
@@ -214,7 +268,10 @@ class ProtobufConverterTest extends ConverterContract {
                   message Deleted { string id = 1; }
                 }
                 """);
-        var reader = new ProtobufPayloadReader((ProtobufSchema) SchemaParser.parse(registry.withImports(source)));
+        var reader = new ProtobufPayloadReader(
+                (ProtobufSchema) SchemaParser.parse(registry.withImports(source)),
+                false,
+                new AllowedLosses(false, false));
         var payload = new FramedBytes.Payload(List.of(0, 2), ByteBuffer.wrap(new byte[] {10, 1, 'x'}));
 
         assertThatThrownBy(() -> reader.read(payload)).hasMessageContaining("may be Outer.Deleted or Outer.Created");

@@ -86,7 +86,7 @@ class RegistryConverterTest {
     @Test
     void writesOnlyPrimitivesWithoutASchema() {
         assertThat(converter().toConnectData("t", converter().fromConnectData("t", null, 5L)))
-                .isEqualTo(new SchemaAndValue(Schema.INT64_SCHEMA, 5L));
+                .isEqualTo(new SchemaAndValue(SchemaBuilder.int64().version(1).build(), 5L));
         assertThatThrownBy(() -> converter().fromConnectData("t", null, Map.of()))
                 .hasMessageContaining("use JsonConverter");
     }
@@ -141,11 +141,62 @@ class RegistryConverterTest {
                         "4",
                         "ignore.default.for.nullables",
                         "false",
+                        "enhanced.avro.schema.support",
+                        "true",
+                        "auto.register.schema",
+                        "false",
                         "value.subject.name.strategy",
                         "com.acme.Own")
                 .forEach((key, value) -> assertThatThrownBy(() -> converter(false, Map.of(key, value)))
                         .isInstanceOf(ConfigException.class)
                         .hasMessageContaining(key));
+    }
+
+    @Test
+    void acceptsCommonSettingsThatChangeNoRecord() {
+        Converter converter = converter(
+                false,
+                Map.of(
+                        "schemas.enable", "true",
+                        "plugin.version", "1",
+                        "enhanced.avro.schema.support", "false",
+                        "schemas.cache.config", "100",
+                        "schema.registry.ssl.truststore.type", "PEM",
+                        "schema.registry.basic.auth.user.info", "a:b"));
+
+        assertThat(converter.fromConnectData("t", Schema.INT32_SCHEMA, 1)).isNotEmpty();
+    }
+
+    @Test
+    void givesASinkTheVersionInTheSubjectOfItsTopic() throws IOException {
+        converter().fromConnectData("wide", Schema.INT32_SCHEMA, 1);
+        byte[] record = converter().fromConnectData("wide", Schema.INT64_SCHEMA, 1L);
+        converter().fromConnectData("new", Schema.INT64_SCHEMA, 1L);
+        registry.deleteVersion("wide-value", 2, false);
+        byte[] own = converter()
+                .fromConnectData("own", SchemaBuilder.int32().version(7).build(), 1);
+        Converter sink = converter();
+
+        assertThat(sink.toConnectData("wide", record).schema().version()).isEqualTo(2);
+        assertThat(sink.toConnectData("new", record).schema().version()).isEqualTo(1);
+        assertThat(sink.toConnectData("own", own).schema().version()).isEqualTo(7);
+        assertThat(sink.toConnectData("copy", record)).isEqualTo(new SchemaAndValue(Schema.INT64_SCHEMA, 1L));
+    }
+
+    @Test
+    void waitsForAnUnavailableRegistryButNotForAForbiddenSubjectToLearnAVersion() throws Exception {
+        Converter converter = converter();
+        byte[] record = converter.fromConnectData("t", Schema.INT32_SCHEMA, 1);
+        converter.toConnectData("other", record);
+
+        try (var _ = WorkerRegistry.install(
+                _ -> new RegistryResponse(503, "{\"error_code\":50301,\"message\":\"No leader\"}"))) {
+            assertThatThrownBy(() -> converter.toConnectData("t", record)).isInstanceOf(RetriableException.class);
+        }
+        try (var _ = WorkerRegistry.install(
+                _ -> new RegistryResponse(403, "{\"error_code\":40301,\"message\":\"Denied\"}"))) {
+            assertThat(converter.toConnectData("t", record)).isEqualTo(new SchemaAndValue(Schema.INT32_SCHEMA, 1));
+        }
     }
 
     @Test

@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,18 @@ final class Options {
 
     Options(ExtensionRegistry extensions) {
         this.extensions = extensions;
+    }
+
+    /** Also interprets Confluent's options in a file that does not import them, such as those that Confluent's converter writes. */
+    static Options withMeta(ExtensionRegistry declared) {
+        if (declared.findImmutableExtensionByName("confluent.field_meta") != null) {
+            return new Options(declared);
+        }
+        ExtensionRegistry meta = ExtensionRegistry.newInstance();
+        Objects.requireNonNull(BuiltInFiles.find("confluent/meta.proto"))
+                .getExtensions()
+                .forEach(option -> meta.add(option, DynamicMessage.getDefaultInstance(option.getMessageType())));
+        return new Options(meta);
     }
 
     /** Sets a standard option, which linking may need. Keeps any other one for later. */

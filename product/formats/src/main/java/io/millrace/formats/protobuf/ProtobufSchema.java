@@ -364,12 +364,12 @@ public final class ProtobufSchema implements ParsedSchema {
 
     /** The {@code params} of a message's option {@code confluent.message_meta}. */
     public Map<String, String> metaParameters(Descriptor message) {
-        return new Options(declarations.extensions()).metaParameters(message.getOptions(), message.getFullName());
+        return Options.withMeta(declarations.extensions()).metaParameters(message.getOptions(), message.getFullName());
     }
 
     /** The {@code params} of a field's option {@code confluent.field_meta}. */
     public Map<String, String> metaParameters(FieldDescriptor field) {
-        return new Options(declarations.extensions()).metaParameters(field.getOptions(), field.getFullName());
+        return Options.withMeta(declarations.extensions()).metaParameters(field.getOptions(), field.getFullName());
     }
 
     public Descriptor message(List<Integer> indexes) throws SchemaMismatchException {

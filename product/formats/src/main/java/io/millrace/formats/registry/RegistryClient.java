@@ -103,7 +103,16 @@ public final class RegistryClient {
 
     /** The version of a subject that has this schema. Empty if there is none, or no such subject. */
     public Optional<VersionedSchema> lookUp(String subject, SchemaSource source, boolean normalize) throws IOException {
-        Optional<JsonNode> found = find(post(path(subject) + "?normalize=" + normalize, source));
+        return lookUp(path(subject) + "?normalize=" + normalize, source);
+    }
+
+    /** Also finds a version that was deleted, but not permanently. Old records can still have its schema. */
+    public Optional<VersionedSchema> lookUpWithDeleted(String subject, SchemaSource source) throws IOException {
+        return lookUp(path(subject) + "?deleted=true", source);
+    }
+
+    private Optional<VersionedSchema> lookUp(String target, SchemaSource source) throws IOException {
+        Optional<JsonNode> found = find(post(target, source));
         return found.isEmpty() ? Optional.empty() : Optional.of(RegistryJson.version(found.get()));
     }
 

@@ -286,6 +286,19 @@ class ConnectorsAgainstKafkaIT {
     }
 
     @Test
+    void refusesToCreateWhatAnIncludedConverterCannotDo() throws IOException {
+        Map<String, String> refusals = Map.of(
+                "value.converter=io.confluent.connect.protobuf.ProtobufConverter",
+                "value.converter=MillraceProtobufConverter",
+                "key.converter=MillraceProtobufConverter\nkey.converter.int.for.enums=true",
+                "does not implement key.converter.int.for.enums");
+        for (Map.Entry<String, String> refusal : refusals.entrySet()) {
+            assertThat(millrace.api().refusal("unmatched", millrace.sourceConfig("unmatched", refusal.getKey())))
+                    .contains(refusal.getValue(), "millrace connect plugin add");
+        }
+    }
+
+    @Test
     void differsInRefusingWhatTransactionsCannotHonour() throws IOException {
         List<String> settings = List.of(
                 "errors.tolerance=all",

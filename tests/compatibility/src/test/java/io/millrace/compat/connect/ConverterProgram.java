@@ -19,8 +19,8 @@ import org.apache.kafka.connect.storage.Converter;
 final class ConverterProgram {
     enum Format {
         AVRO("io.confluent.connect.avro.AvroConverter"),
-        JSON("io.confluent.connect.json.JsonSchemaConverter"),
-        PROTOBUF("io.confluent.connect.protobuf.ProtobufConverter");
+        JSON("io.millrace.connect.converter.MillraceJsonSchemaConverter"),
+        PROTOBUF("io.millrace.connect.converter.MillraceProtobufConverter");
 
         private final String converter;
 

@@ -67,6 +67,14 @@ public final class ByteText {
         }
     }
 
+    /** Returns what {@link #write} writes. */
+    public static String of(byte @Nullable [] bytes) {
+        if (bytes == null) {
+            return "null";
+        }
+        return TextContent.utf8(bytes).orElseGet(() -> "base64:" + base64(bytes));
+    }
+
     private static String base64(byte[] bytes) {
         return Base64.getEncoder().encodeToString(bytes);
     }

@@ -155,12 +155,16 @@ public record DecodedBytes(
             json.writePOJO(content);
             return;
         }
-        boolean hasPrefix = schemaId instanceof SchemaId.Numeric numeric && numeric.id() == FramedBytes.prefixId(bytes);
-        ByteBuffer text = bytes.duplicate().position(bytes.position() + (hasPrefix ? FramedBytes.PREFIX_BYTES : 0));
-        try (JsonParser original = json.getCodec().getFactory().createParser(Utils.toArray(text))) {
+        try (JsonParser original = json.getCodec().getFactory().createParser(Utils.toArray(jsonText(bytes)))) {
             original.nextToken();
             ExactNumbers.copy(original, json);
         }
+    }
+
+    /** Returns the bytes that were decoded as JSON, without their schema id. */
+    ByteBuffer jsonText(ByteBuffer bytes) {
+        boolean hasPrefix = schemaId instanceof SchemaId.Numeric numeric && numeric.id() == FramedBytes.prefixId(bytes);
+        return bytes.duplicate().position(bytes.position() + (hasPrefix ? FramedBytes.PREFIX_BYTES : 0));
     }
 
     private static Optional<DecodedBytes> as(String format, Optional<?> content) {

@@ -48,6 +48,14 @@ final class FilterVariables {
         }
     }
 
+    /** Tells the named fields what the filter has decoded. */
+    void noteFields() {
+        if (decodingProblem == null) {
+            Optional.ofNullable(variables.get("key")).ifPresent(ofKey::see);
+            Optional.ofNullable(variables.get("value")).ifPresent(ofValue::see);
+        }
+    }
+
     /** The reason why the filter has seen bytes instead of a decoded key or value, or null. */
     @Nullable
     String decodingProblem() {
@@ -94,7 +102,8 @@ final class FilterVariables {
         try {
             DecodedBytes decoded = decoding.decodeIfPossible(part, bytes, fields.headers());
             if (decoded.problem() == null) {
-                return celValue(decoded.content());
+                return celValue(
+                        decoded.format().startsWith(DecodedBytes.JSON) ? exactJson(bytes, decoded) : decoded.content());
             }
             decodingProblem = decoded.problem();
             return celValue(numberedFields(bytes).orElse(decoded.content()));
@@ -104,6 +113,11 @@ final class FilterVariables {
             registryFailure = e;
         }
         return NullValue.NULL_VALUE;
+    }
+
+    /** The decoded content of JSON has its fractions as doubles. */
+    private static @Nullable Object exactJson(ByteBuffer bytes, DecodedBytes decoded) {
+        return JsonContent.readExact(Utils.toArray(decoded.jsonText(bytes))).orElse(decoded.content());
     }
 
     /** Whether {@link RecordDecoding} would try JSON first, and without a schema. */
@@ -140,8 +154,8 @@ final class FilterVariables {
             case Integer small -> small.longValue();
             case Float single -> Double.valueOf(single.toString()); // so that the float 0.1 equals the literal 0.1
             case BigInteger large when large.bitLength() < Long.SIZE -> large.longValue();
-            case BigInteger large -> large.doubleValue();
-            case BigDecimal decimal -> decimal.doubleValue();
+            case BigInteger large -> FilterNumbers.of(new BigDecimal(large));
+            case BigDecimal decimal -> FilterNumbers.of(decimal);
             case List<?> list -> list.stream().map(FilterVariables::celValue).toList();
             case Map<?, ?> map -> {
                 Map<Object, Object> converted = new LinkedHashMap<>();

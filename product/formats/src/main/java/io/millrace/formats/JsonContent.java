@@ -60,10 +60,10 @@ public final class JsonContent {
         if (!endsWithBracket(bytes)) {
             return Optional.empty();
         }
-        try (JsonParser json = READER.createParser(bytes)) {
+        try (JsonParser json = new ExactNumbers(READER.createParser(bytes))) {
             Object content = nextValue(json, fields);
             return json.nextToken() == null ? Optional.ofNullable(content) : Optional.empty();
-        } catch (IOException otherFormat) {
+        } catch (IOException | NumberFormatException otherFormat) {
             return Optional.empty();
         }
     }

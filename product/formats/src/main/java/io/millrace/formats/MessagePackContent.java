@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -41,7 +40,7 @@ final class MessagePackContent {
         return switch (first & 0xf0) {
             case 0x80 -> map(first & 0x0f, depth);
             case 0x90 -> list(first & 0x0f, depth);
-            case 0xa0, 0xb0 -> Utils.utf8(bytes(first & 0x1f));
+            case 0xa0, 0xb0 -> text(bytes(first & 0x1f));
             case 0xc0, 0xd0 -> typed(first & 0xff, depth);
             default -> Long.valueOf(first);
         };
@@ -62,11 +61,15 @@ final class MessagePackContent {
             }
             case 0xd0, 0xd1, 0xd2, 0xd3 -> new BigInteger(bytes(1L << (type - 0xd0))).longValue();
             case 0xd4, 0xd5, 0xd6, 0xd7, 0xd8 -> bytes(1 + (1L << (type - 0xd4)));
-            case 0xd9, 0xda, 0xdb -> Utils.utf8(bytes(length(type - 0xd9)));
+            case 0xd9, 0xda, 0xdb -> text(bytes(length(type - 0xd9)));
             case 0xdc, 0xdd -> list(length(type - 0xdc + 1), depth);
             case 0xde, 0xdf -> map(length(type - 0xde + 1), depth);
             default -> throw new IllegalArgumentException("Unknown type " + type);
         };
+    }
+
+    private static String text(byte[] bytes) {
+        return TextContent.utf8(bytes).orElseThrow(() -> new IllegalArgumentException("A string is not UTF-8"));
     }
 
     private long length(int widthLog2) {
@@ -94,7 +97,7 @@ final class MessagePackContent {
         Map<String, @Nullable Object> map = new LinkedHashMap<>();
         for (long i = 0; i < size; i++) {
             Object key = value(depth + 1);
-            map.put(key instanceof byte[] bytes ? Utils.utf8(bytes) : String.valueOf(key), value(depth + 1));
+            map.put(key instanceof byte[] bytes ? text(bytes) : String.valueOf(key), value(depth + 1));
         }
         return map;
     }

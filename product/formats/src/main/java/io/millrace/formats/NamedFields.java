@@ -5,20 +5,26 @@ import dev.cel.common.ast.CelConstant;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.navigation.CelNavigableExpr;
+import dev.cel.common.values.NullValue;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The fields of a key or value that a filter names, as a tree. Other fields cannot change its result. An object that the filter uses in any
- * other way, as in {@code size(value.user)}, is needed as a whole. Does not change after {@link #of} has returned.
+ * other way, as in {@code size(value.user)}, is needed as a whole. The tree does not change after {@link #of} has returned,
+ * but notes which fields records have had. Safe for any thread.
  */
 final class NamedFields {
     static final NamedFields ALL = new NamedFields(true);
 
     private final Map<String, NamedFields> byName = new HashMap<>();
     private boolean whole;
+    private boolean optional;
+    private volatile boolean seen;
+    private volatile boolean seenWithContent;
 
     private NamedFields(boolean whole) {
         this.whole = whole;
@@ -43,6 +49,7 @@ final class NamedFields {
     private void addUse(CelNavigableExpr node) {
         Optional<CelNavigableExpr> parent = node.parent();
         Optional<String> name = parent.flatMap(each -> selectedName(each.expr()));
+        optional |= node.expr().selectOrDefault().testOnly();
         if (name.isPresent()) {
             byName.computeIfAbsent(name.get(), _ -> new NamedFields(false)).addUse(parent.orElseThrow());
         } else {
@@ -60,6 +67,31 @@ final class NamedFields {
                 .map(call -> call.args().getLast().constantOrDefault())
                 .filter(index -> index.getKind() == CelConstant.Kind.STRING_VALUE)
                 .map(CelConstant::stringValue);
+    }
+
+    /** Notes the named fields that a decoded key or value has. */
+    void see(Object content) {
+        seen = true;
+        if (content instanceof Map<?, ?> object) {
+            byName.forEach(
+                    (name, field) -> Optional.ofNullable(object.get(name)).ifPresent(field::see));
+        }
+        if (!(content instanceof NullValue)) {
+            seenWithContent = true;
+        }
+    }
+
+    /** Returns the path of a field that no record has had, although some had its parent. A parent that was always null proves nothing. */
+    Optional<String> unseen(String path) {
+        if (!seenWithContent) {
+            return Optional.empty();
+        }
+        return byName.entrySet().stream()
+                .filter(field -> !field.getValue().optional)
+                .flatMap(field -> field.getValue().seen
+                        ? field.getValue().unseen(path + '.' + field.getKey()).stream()
+                        : Stream.of(path + '.' + field.getKey()))
+                .findFirst();
     }
 
     boolean isWhole() {

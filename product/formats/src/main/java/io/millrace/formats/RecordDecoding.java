@@ -85,6 +85,20 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
         }
     }
 
+    /**
+     * Returns true if a search has to decode the bytes to see their content: they name a schema, or are no plain text. It is quick, so that a
+     * search passes millions of other records.
+     */
+    public static boolean isEncoded(RecordPart part, ByteBuffer bytes, Iterable<Header> headers) {
+        return part.idHeader(headers) != null || !TextContent.mayBePrintable(bytes);
+    }
+
+    /** Returns why a search has seen only the bytes, or null. Eight bytes without a known schema are most likely an integer. */
+    public static @Nullable String searchProblem(ByteBuffer bytes, DecodedBytes decoded) {
+        boolean isInteger = decoded.schemaId() == null && bytes.remaining() == Long.BYTES;
+        return decoded.format().equals(DecodedBytes.BINARY) && !isInteger ? decoded.problem() : null;
+    }
+
     /** As {@link #decode}, but on a cluster without a registry the bytes stay undecoded. Other records of the topic may need no schema. */
     public DecodedBytes decodeIfPossible(RecordPart part, ByteBuffer bytes, Iterable<Header> headers)
             throws IOException {
@@ -144,7 +158,15 @@ public record RecordDecoding(@Nullable SchemaCache schemas, Decoding key, Decodi
             MessageChoice choice = payload.message(schema);
             List<Integer> indexes = choice.indexes();
             var firstLoss = new AtomicReference<@Nullable String>();
-            Object content = schema.decode(payload.bytes(), indexes, loss -> firstLoss.compareAndSet(null, loss));
+            var invalidText = new AtomicReference<@Nullable String>();
+            Object content = schema.decode(
+                    payload.bytes(),
+                    indexes,
+                    loss -> (loss.endsWith(ParsedSchema.NOT_UTF8) ? invalidText : firstLoss).compareAndSet(null, loss));
+            String notText = invalidText.get();
+            if (notText != null) {
+                return DecodedBytes.undecoded(bytes, framed.id(), notText);
+            }
             String ambiguity = choice.ambiguity();
             if (ambiguity != null && choice.isArbitrary()) {
                 return DecodedBytes.undecoded(bytes, framed.id(), ambiguity);

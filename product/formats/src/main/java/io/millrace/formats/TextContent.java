@@ -1,5 +1,6 @@
 package io.millrace.formats;
 
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
 import org.apache.kafka.common.utils.Utils;
@@ -23,11 +24,17 @@ final class TextContent {
 
     /** As {@link #read}, but also empty with control characters that are unusual in text and usual in binary formats. */
     static Optional<String> printable(byte[] bytes) {
-        for (byte c : bytes) {
+        return mayBePrintable(ByteBuffer.wrap(bytes)) ? read(bytes) : Optional.empty();
+    }
+
+    /** Returns false for such control characters, and for a first byte with which UTF-8 cannot begin, as that of a map in MessagePack. */
+    static boolean mayBePrintable(ByteBuffer bytes) {
+        for (int at = bytes.position(); at < bytes.limit(); at++) {
+            byte c = bytes.get(at);
             if (c >= 0 && c < ' ' && c != '\t' && c != '\n' && c != '\r' && c != ESCAPE) {
-                return Optional.empty();
+                return false;
             }
         }
-        return read(bytes);
+        return !bytes.hasRemaining() || (bytes.get(bytes.position()) & 0xC0) != 0x80;
     }
 }

@@ -129,7 +129,6 @@ class DecodedRoundTripTest {
             optional google.protobuf.Struct    | 0a023801                   | false | has a field or an enum number
             map<int32, E>                      | 0a0408011005               | false | has a field or an enum number
             optional confluent.type.Decimal    | 0a050a017b1002             | true  | has more digits than its precision
-            optional string                    | 0a01e4                     | true  | is not valid UTF-8
             """)
     void warnsOfProtobufValuesThatJsonDoesNotExpress(String field, String payload, boolean isValid, String loss)
             throws Exception {
@@ -145,18 +144,32 @@ class DecodedRoundTripTest {
 
     @Test
     void warnsOfAvroValuesThatJsonDoesNotExpress() throws Exception {
-        assertThat(loss(SchemaType.AVRO, "'string'", "02e4")).contains("UTF-8");
+
         assertThat(loss(SchemaType.AVRO, "'string'", "06efbfbd")).isNull();
         assertThat(loss(SchemaType.AVRO, "{'type':'bytes','logicalType':'big-decimal'}", "0201a01f"))
                 .contains("base64");
     }
 
-    private @Nullable String loss(SchemaType type, String schema, String afterId) throws IOException {
+    @Test
+    void leavesRecordsWithInvalidStringsAsBytes() throws Exception {
+        for (DecodedBytes decoded : List.of(
+                decoded(SchemaType.AVRO, "'string'", "02e4"),
+                decoded(SchemaType.PROTOBUF, "syntax = 'proto2'; message M { optional string f = 1; }", "000a01e4"))) {
+            assertThat(decoded.format()).isEqualTo(DecodedBytes.BINARY);
+            assertThat(decoded.problem()).contains("is not valid UTF-8");
+        }
+    }
+
+    private DecodedBytes decoded(SchemaType type, String schema, String afterId) throws IOException {
         var schemas = new SchemaCache(new ScriptedRegistry()
                 .with("s", 1, type, schema.replace('\'', '"'))
                 .client());
-        DecodedBytes decoded = new RecordDecoding(schemas, Decoding.AUTO, Decoding.AUTO)
+        return new RecordDecoding(schemas, Decoding.AUTO, Decoding.AUTO)
                 .decode(RecordPart.VALUE, ByteBuffer.wrap(hex("0000000001" + afterId)), List.of());
+    }
+
+    private @Nullable String loss(SchemaType type, String schema, String afterId) throws IOException {
+        DecodedBytes decoded = decoded(type, schema, afterId);
         assertThat(decoded.problem()).isNull();
         return decoded.loss();
     }

@@ -82,14 +82,22 @@ class NamedFieldsTest {
                 List<Header> headers =
                         i % 50 == 0 ? List.of(new RecordHeader("__value_schema_id", new byte[1])) : List.of();
                 var fields = new RecordFields(0, i, 0, ByteBuffer.wrap(bytes), ByteBuffer.wrap(bytes), headers);
-                boolean expected = full.matches(fields);
-                assertThat(List.of(partial.matches(fields), partial.lastError(), partial.undecodedWarning()))
+                Object expected = outcome(full, fields);
+                assertThat(List.of(outcome(partial, fields), partial.lastError(), partial.undecodedWarning()))
                         .as(() -> "seed " + SEED + ", " + chosen + ": " + new String(bytes, ISO_8859_1))
                         .isEqualTo(List.of(expected, full.lastError(), full.undecodedWarning()));
-                matches += expected ? 1 : 0;
+                matches += expected.equals(true) ? 1 : 0;
             }
         }
         assertThat(matches).isPositive();
+    }
+
+    private static Object outcome(RecordFilter filter, RecordFields fields) {
+        try {
+            return filter.matches(fields);
+        } catch (IllegalArgumentException withoutResult) {
+            return String.valueOf(withoutResult.getMessage());
+        }
     }
 
     private byte[] document() {

@@ -46,6 +46,68 @@ class RecordFilterTest {
         assertThat(RecordFilter.compile("!(" + condition + ")").matches(ORDER)).isFalse();
     }
 
+    private static boolean matches(String condition, String value) {
+        return RecordFilter.compile(condition).matches(withValue(Utils.utf8(value)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = ';', quoteCharacter = '`', textBlock = """
+        value.a > 100; {"a":"250"}; true
+        value.a > 100; {"a":"9.50"}; false
+        value.a == 4711 && value.a in [1, 4711]; {"a":"4711"}; true
+        value.a == 4711; {"a":"none"}; false
+        value.a > '100'; {"a":"9"}; true
+        value.a * 2 > 18; {"a":9.5}; true
+        value.a + value.b == 0.3; {"a":0.1,"b":0.2}; true
+        value.a + value.b == 'xy'; {"a":"x","b":"y"}; true
+        value.a == 0.1; {"a":0.10000000000000000001}; false
+        value.a == '12345678901234567.89' && double(value.a) > 1.0; {"a":12345678901234567.89}; true
+        value[0] == '12345678901234567.88'; [12345678901234567.89]; false
+        value.a > 100; {"a":null}; false
+        value.a.startsWith('x'); {"a":null}; false
+        value.a.b > 100; {"a":null}; false
+        value.a.b > 100; {"a":5}; false
+        value.a[2] > 100; {"a":[1]}; false
+        value.a > 100; plain text; false
+        value['a'] > 100; plain text; false
+        value.a > 100; [1]; false
+        value.a.exists(x, x > 1); {"a":null}; false
+        value.a.exists_one(x, x > 1); {"a":[1,2]}; true
+        type(value.a) != string && value.a > 100; {"a":"n/a"}; false
+        """)
+    void comparesNumbersExactlyAndSkipsOnlyAbsentValues(String condition, String value, boolean expected) {
+        assertThat(matches(condition, value)).isEqualTo(expected);
+    }
+
+    @Test
+    void failsForValuesThatItCannotCompare() {
+        assertThatThrownBy(() -> matches("value.a > 100", "{\"a\":\"1,200\"}"))
+                .hasMessageContainingAll("offset 40", "\"1,200\" > 100");
+        assertThatThrownBy(() -> matches("value.a.startsWith('47')", "{\"a\":4711}"))
+                .hasMessageContaining("string(value.id)");
+        assertThatThrownBy(() -> RecordFilter.compile("value.a == 12345678901234567.89"))
+                .hasMessageContaining("in quotes");
+    }
+
+    @Test
+    void namesAFieldThatNoRecordHas() {
+        RecordFilter misspelled = RecordFilter.compile("value.totl > 1 || value.id == 17");
+        RecordFilter optional = RecordFilter.compile("has(value.totl) && value.totl > 1 || value.total > 1");
+        for (RecordFields fields : List.of(ORDER, withValue(Utils.utf8("{}")))) {
+            misspelled.matches(fields);
+            optional.matches(fields);
+        }
+        assertThat(misspelled.unknownField()).contains("value.totl");
+        assertThat(optional.unknownField()).isEmpty();
+    }
+
+    @Test
+    void leavesMessagePackWithInvalidTextAsBytes() {
+        assertThat(DecodedBytes.guess(ByteBuffer.wrap(HexFormat.of().parseHex("91a1ff")))
+                        .format())
+                .isEqualTo(DecodedBytes.BINARY);
+    }
+
     @Test
     void skipsRecordWithoutTheFieldAndSaysWhy() {
         RecordFilter filter = RecordFilter.compile("value.missing == 1");

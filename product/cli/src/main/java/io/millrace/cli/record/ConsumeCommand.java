@@ -207,7 +207,6 @@ public final class ConsumeCommand extends CliCommand {
             var printer = new RecordDestination.Printer(
                     marks == null ? formatter : marks.marking(formatter), Terminal.forRecords(out()));
             new ConsumeLoop(consumer, config, selection, printer, client).run();
-            filter.explainResult();
         }
     }
 

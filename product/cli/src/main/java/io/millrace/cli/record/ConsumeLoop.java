@@ -139,6 +139,9 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
     }
 
     private void requireWholeRange() {
+        if (remaining > 0) {
+            selection.filter().requireComplete();
+        }
         if (postponed > 0) {
             throw CliException.failed(
                     postponed + " record(s) before the time of --to were left out, because they follow a later record,"
@@ -148,6 +151,7 @@ final class ConsumeLoop implements ConsumerRebalanceListener {
 
     /** A reader that waits for new records may never end, so it tells now why it prints none. */
     private void explainSilence() {
+        selection.filter().explainSilence();
         if (timeSearch.readsCommitted()) {
             try {
                 PointOption.endOffsets(

@@ -5,7 +5,6 @@ import io.millrace.cli.registry.CommandDecoding;
 import io.millrace.cli.registry.RegistryFailures;
 import io.millrace.formats.LiteralFilter;
 import io.millrace.formats.RecordFilter;
-import io.millrace.formats.registry.RecordPart;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
@@ -26,7 +25,10 @@ final class FilterOptions {
             description = "Only records with this header. May be repeated.")
     List<String> headers = List.of();
 
-    @Option(names = "--contains", paramLabel = "TEXT", description = "Only records whose value contains this text.")
+    @Option(
+            names = "--contains",
+            paramLabel = "TEXT",
+            description = "Only records whose value contains this text, also after decoding.")
     @Nullable
     String text;
 
@@ -39,15 +41,16 @@ final class FilterOptions {
 
     private @Nullable RecordFilter expression;
     private @Nullable CommandDecoding decoding;
-    private LiteralFilter literals = LiteralFilter.ALL;
+    private @Nullable LiteralFilter literals;
     private boolean anyMatched;
-    private Optional<String> firstWarning = Optional.empty();
+    private boolean warnedOfUndecoded;
+    private boolean warnedOfField;
 
     boolean isEmpty() {
         return key == null && headers.isEmpty() && text == null && where == null;
     }
 
-    /** Checks the options. {@code --where} always reads decoded fields; the other filters do if the user has asked for decoding. */
+    /** Checks the options. */
     void prepare(CommandDecoding chosen) {
         decoding = chosen;
 
@@ -57,29 +60,28 @@ final class FilterOptions {
             throw CliException.usage("--where: " + e.getMessage(), e);
         }
         try {
-            literals = new LiteralFilter(key, headers, text);
+            literals = new LiteralFilter(key, headers, text, chosen::ofAllParts);
         } catch (IllegalArgumentException e) {
             throw CliException.usage("--" + e.getMessage(), e);
         }
     }
 
     boolean matches(ConsumerRecord<byte[], byte[]> next) {
-        return literals.matches(next.headers(), part -> content(part, next))
-                && (expression == null || satisfies(expression, next));
-    }
-
-    private byte @Nullable [] content(RecordPart part, ConsumerRecord<byte[], byte[]> next) {
-        return decoding == null ? CommandDecoding.bytes(part, next) : decoding.text(part, next);
-    }
-
-    private boolean satisfies(RecordFilter condition, ConsumerRecord<byte[], byte[]> next) {
+        if (isEmpty()) {
+            return true;
+        }
+        CommandDecoding chosen = Objects.requireNonNull(decoding);
         try {
-            boolean matches = condition.matches(Objects.requireNonNull(decoding).fieldsToFilter(next));
+            boolean matches = Objects.requireNonNull(literals)
+                            .matches(CommandDecoding.fields(next), part -> chosen.text(part, next))
+                    && (expression == null || expression.matches(chosen.fieldsToFilter(next)));
             anyMatched |= matches;
-            if (firstWarning.isEmpty()) { // a command that waits for new records may never get to its end
-                firstWarning = condition.undecodedWarning();
-                firstWarning.ifPresent(warning -> warn(RegistryFailures.sentence(warning)
-                        + " If the schemas are in an external registry, name it with --registry URL."));
+            if (!warnedOfUndecoded) { // a command that waits for new records may never get to its end
+                undecoded().ifPresent(warning -> {
+                    warnedOfUndecoded = true;
+                    warn(RegistryFailures.sentence(warning)
+                            + " If the schemas are in an external registry, name it with --registry URL.");
+                });
             }
             return matches;
         } catch (UncheckedIOException e) {
@@ -89,15 +91,39 @@ final class FilterOptions {
         }
     }
 
-    /** Counts the records that could not be decoded, or points out a likely mistake, such as a misspelled field. */
-    void explainResult() {
-        if (expression == null) {
-            return;
+    private Optional<String> undecoded() {
+        return Optional.ofNullable(expression)
+                .flatMap(RecordFilter::undecodedWarning)
+                .or(() -> Optional.ofNullable(literals).flatMap(LiteralFilter::undecodedWarning));
+    }
+
+    private Optional<String> unknownField() {
+        return Optional.ofNullable(expression)
+                .flatMap(RecordFilter::unknownField)
+                .map(field -> "--where: no record has the field " + field
+                        + ". Check its spelling. If it is optional, write has(" + field + ") && before the condition.");
+    }
+
+    /** Points out a likely mistake once, for a command that waits for new records. These may still have the field. */
+    void explainSilence() {
+        if (!warnedOfField) {
+            unknownField().ifPresent(warning -> {
+                warnedOfField = true;
+                warn(warning);
+            });
         }
-        Optional<String> undecoded = expression.undecodedWarning();
-        if (!undecoded.equals(firstWarning)) {
-            undecoded.ifPresent(this::warn);
-        } else if (undecoded.isEmpty() && !anyMatched) {
+    }
+
+    /** @throws CliException if the whole range was read, and the result may lack records: some were not decoded, or a field is misspelled */
+    void requireComplete() {
+        undecoded()
+                .map(RegistryFailures::sentence)
+                .map(warning -> warning + " To search their bytes, use: --where 'valueText.contains(\"TEXT\")'")
+                .or(this::unknownField)
+                .ifPresent(reason -> {
+                    throw CliException.failed(reason);
+                });
+        if (expression != null && !anyMatched) {
             expression
                     .lastError()
                     .ifPresent(error -> warn("No record matches. For some, --where has no result: " + error));

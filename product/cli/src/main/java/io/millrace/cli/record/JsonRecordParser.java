@@ -48,7 +48,7 @@ import org.jspecify.annotations.Nullable;
  * headers                 {"name": "text", ...} or [{"key": "name", "value": "text" or "valueBase64": ...}, ...]
  * timestamp               milliseconds since 1970, or "2026-01-31T12:00:00Z"
  * partition               a number
- * topic, offset           ignored, so that the output of {@code millrace consume --json} can be produced again
+ * topic, offset           an offset marks a copy, such as the output of {@code millrace consume --json}. Its key decides its partition
  * keyError, valueError    mark bytes that were not decoded. They are rejected if a schema would encode them
  * valueWarning            the same for keys. It marks a value that may differ from its original, and is rejected
  * valueSchemaId, ...Guid  the same for keys. They mark a decoded value, which needs a schema and is always taken as JSON
@@ -70,6 +70,7 @@ public final class JsonRecordParser implements RecordParser {
 
     private final RecordDefaults defaults;
     private final RecordEncoding encoding;
+    private boolean wasCopy;
 
     public JsonRecordParser(RecordDefaults defaults) {
         this(defaults, new RecordEncoding(null, null, new InputNotation()));
@@ -101,6 +102,7 @@ public final class JsonRecordParser implements RecordParser {
             if (json.nextToken() != null) {
                 throw new RecordFormatException("it has text after the JSON object");
             }
+            wasCopy = fields.hasOffset;
             RecordEncoding chosen = encoding;
             for (Map.Entry<RecordPart, String> message : fields.messages.entrySet()) {
                 chosen = chosen.forMessage(message.getKey(), message.getValue());
@@ -113,6 +115,11 @@ public final class JsonRecordParser implements RecordParser {
         } catch (IOException e) {
             throw new UncheckedIOException("reading JSON from memory", e);
         }
+    }
+
+    @Override
+    public boolean wasCopy() {
+        return wasCopy;
     }
 
     /** A key or value. The meaning of an object depends on the rest of the line. */
@@ -201,6 +208,10 @@ public final class JsonRecordParser implements RecordParser {
                     }
                     json.skipChildren();
                 }
+                case "transaction" ->
+                    throw new RecordFormatException(
+                            "its transaction is " + json.getText()
+                                    + ", and the copy would count as committed. Consume without --aborted, or remove 'transaction'");
                 case "headersCut" ->
                     throw new RecordFormatException(
                             "the download has only some of its headers. " + DownloadedBytes.COPY_INSTEAD);

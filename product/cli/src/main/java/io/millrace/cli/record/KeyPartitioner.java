@@ -2,6 +2,7 @@ package io.millrace.cli.record;
 
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.utils.Utils;
 
 /** The ways in which Kafka's clients find the partition of a key. */
 enum KeyPartitioner {
@@ -14,7 +15,7 @@ enum KeyPartitioner {
 
     static final String HELP =
             "How a key chooses its partition: murmur2 as in Java, crc32 as in librdkafka (Python, kcat), or fnv1a as in Sarama."
-                    + " Use that of the topic's other producers. Default: murmur2.";
+                    + " Default: the one that fits the latest records of the topic, or else murmur2.";
 
     private static final int FNV_OFFSET_BASIS = 0x811c9dc5;
     private static final int FNV_PRIME = 0x01000193;
@@ -24,10 +25,19 @@ enum KeyPartitioner {
         if (this == MURMUR2 || next.key() == null || next.partition() != null) {
             return next;
         }
-        long hash = this == CRC32 ? crc32(next.key()) : fnv1a(next.key());
-        int partition = (int) (hash % producer.partitionsFor(next.topic()).size());
+        int partition =
+                (int) (hash(next.key()) % producer.partitionsFor(next.topic()).size());
         return new ProducerRecord<>(
                 next.topic(), partition, next.timestamp(), next.key(), next.value(), next.headers());
+    }
+
+    /** The partition is the remainder of this number by the number of partitions. */
+    long hash(byte[] key) {
+        return switch (this) {
+            case MURMUR2 -> Utils.toPositive(Utils.murmur2(key));
+            case CRC32 -> crc32(key);
+            case FNV1A -> fnv1a(key);
+        };
     }
 
     private static long crc32(byte[] key) {

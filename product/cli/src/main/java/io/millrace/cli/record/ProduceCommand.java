@@ -15,10 +15,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerConfig;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
             With --format json, each line is an object with any of the fields key, value,
             headers, timestamp and partition. The output of 'millrace consume --json' has this
             format. A download of the console is sent as the original records, too. The
-            objects may also be in an array.
+            objects may also be in an array. Such copies get the partition of their key.
 
             With --format array, each element of a JSON array is a value. With --format csv,
             each row becomes a JSON object with the names of the header. Cells are strings,
@@ -90,8 +90,8 @@ public final class ProduceCommand extends CliCommand {
     @Nullable
     Integer partition;
 
-    @Option(names = "--partitioner", paramLabel = "NAME", description = KeyPartitioner.HELP)
-    Optional<KeyPartitioner> partitioner = Optional.empty();
+    @Mixin
+    PartitionOptions placement = new PartitionOptions();
 
     @Option(
             names = "--compression",
@@ -115,6 +115,7 @@ public final class ProduceCommand extends CliCommand {
     @Override
     public Integer call() throws IOException {
         inputOptions.check();
+        placement.check();
         if (schemas.encodesKeys() && !inputOptions.hasKeys() && key == null) {
             throw CliException.usage(
                     "--key-schema needs keys. Add --key-separator, --key-field, --key or --format json.");
@@ -125,7 +126,7 @@ public final class ProduceCommand extends CliCommand {
                 key,
                 headers.stream().map(ProduceCommand::parseHeader).toList());
         RecordEncoding encoding = schemas.encoding(client);
-        var run = new ProduceRun(topic, partitioner, json, out(), err());
+        var run = new ProduceRun(topic, preparation(), json, out(), err());
         try (var input = ProduceInput.open(file);
                 InputStream bytes = inputOptions.unpacked(input);
                 var signal = new StopSignal(ClientOptions.STOP_TIMEOUT);
@@ -150,14 +151,32 @@ public final class ProduceCommand extends CliCommand {
         }
         run.printSummary();
         CliException failure = run.failure();
-        OptionalLong oldestMs = run.oldestTimestampMs();
-        if (oldestMs.isPresent() && (failure == null || failure.exitCode() != ExitCode.UNREACHABLE)) {
-            OldTimestamps.warning(client, topic, oldestMs.getAsLong()).ifPresent(err()::println);
-        }
+
         if (failure != null) {
             throw failure;
         }
         return ExitCode.DONE;
+    }
+
+    private RecordPreparation preparation() {
+        var timestamps = new OldTimestamps(client, topic, inputOptions.timeField != null, err());
+        boolean hasPartitioner = placement.partitioner != null;
+        var warned = new AtomicBoolean();
+        return (parsed, isCopy, producer) -> {
+            timestamps.check(parsed.timestamp(), producer);
+            // The topic may have another number of partitions than that of the original.
+            ProducerRecord<byte[], byte[]> next = isCopy && parsed.key() != null && !placement.keepsPartitions
+                    ? new ProducerRecord<>(
+                            topic, partition, parsed.timestamp(), parsed.key(), parsed.value(), parsed.headers())
+                    : parsed;
+            if (hasPartitioner && next.key() != null && next.partition() != null && !warned.getAndSet(true)) {
+                err().println(
+                                "millrace: --partitioner has no effect on records that name their partition. To place them by key, remove"
+                                        + " --partition and the field 'partition'.");
+                err().flush();
+            }
+            return placement.place(next, isCopy, producer, client, err());
+        };
     }
 
     static Map<String, Object> producerConfig(ClientOptions client, String acks, String compression) {

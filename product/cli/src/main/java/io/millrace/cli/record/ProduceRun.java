@@ -20,8 +20,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -49,20 +47,20 @@ final class ProduceRun {
     private static final int RECORD_OVERHEAD_BYTES = 100;
 
     private final String topic;
-    private final KeyPartitioner partitioner;
+    private final RecordPreparation preparation;
     private final boolean json;
     private final PrintWriter out;
     private final PrintWriter err;
     private final ProgressLine progress;
     private final long startNanos = System.nanoTime();
-    private boolean warnsOfPartition;
+
     /** By partition. */
     private final Map<Integer, OffsetRange> acknowledged = new TreeMap<>();
 
     private long records;
     private long bytes;
     private long backlogBytes;
-    private long oldestTimestampMs = Long.MAX_VALUE;
+
     private volatile @Nullable CliException failure;
     private volatile boolean interrupted;
     private boolean summaryPrinted;
@@ -78,10 +76,9 @@ final class ProduceRun {
         }
     }
 
-    ProduceRun(String topic, Optional<KeyPartitioner> partitioner, boolean json, PrintWriter out, PrintWriter err) {
+    ProduceRun(String topic, RecordPreparation preparation, boolean json, PrintWriter out, PrintWriter err) {
         this.topic = topic;
-        this.partitioner = partitioner.orElse(KeyPartitioner.MURMUR2);
-        this.warnsOfPartition = partitioner.isPresent();
+        this.preparation = preparation;
         this.json = json;
         this.out = out;
         this.err = err;
@@ -100,7 +97,7 @@ final class ProduceRun {
             if (next == null) {
                 break;
             }
-            send(producer, next, reader.place());
+            send(producer, next, parser.wasCopy(), reader.place());
             long count = ++sent;
 
             if (showsProgress) {
@@ -149,13 +146,6 @@ final class ProduceRun {
         return failure;
     }
 
-    /** The smallest timestamp in the input; empty if it has none, or if no record was written. */
-    synchronized OptionalLong oldestTimestampMs() {
-        return records == 0 || oldestTimestampMs == Long.MAX_VALUE
-                ? OptionalLong.empty()
-                : OptionalLong.of(oldestTimestampMs);
-    }
-
     private boolean isStopped() {
         return failure != null || interrupted;
     }
@@ -201,20 +191,14 @@ final class ProduceRun {
         }
     }
 
-    private void send(Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, InputPlace place) {
-        if (next.partition() != null && warnsOfPartition) {
-            warnsOfPartition = false;
-            err.println(
-                    "millrace: --partitioner has no effect on records that name their partition. To place them by key, remove"
-                            + " --partition and the field 'partition', or use 'millrace replay'.");
-            err.flush();
-        }
+    private void send(
+            Producer<byte[], byte[]> producer, ProducerRecord<byte[], byte[]> next, boolean isCopy, InputPlace place) {
         int size = size(next.key()) + size(next.value());
         int weight = size + size(next.headers()) + RECORD_OVERHEAD_BYTES;
-        startSend(place, weight, next.timestamp());
+        startSend(place, weight);
         try {
             var _ = producer.send(
-                    partitioner.place(next, producer),
+                    preparation.prepare(next, isCopy, producer),
                     (metadata, error) -> complete(metadata, error, place, size, weight));
         } catch (RuntimeException e) {
             fail(interrupted ? stoppedBeforeResponse(place) : explain(e, place));
@@ -225,10 +209,7 @@ final class ProduceRun {
         }
     }
 
-    private synchronized void startSend(InputPlace place, int weight, @Nullable Long timestampMs) {
-        if (timestampMs != null) {
-            oldestTimestampMs = Math.min(oldestTimestampMs, timestampMs);
-        }
+    private synchronized void startSend(InputPlace place, int weight) {
         blocked = place;
         backlogBytes += weight;
     }

@@ -18,4 +18,9 @@ public interface RecordParser {
     static boolean isBlank(byte[] line) {
         return IntStream.range(0, line.length).allMatch(at -> Character.isWhitespace(line[at]));
     }
+
+    /** Returns true if the latest parsed item was read from a topic, by {@code consume --json} or the console. */
+    default boolean wasCopy() {
+        return false;
+    }
 }

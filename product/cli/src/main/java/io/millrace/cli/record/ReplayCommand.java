@@ -93,8 +93,8 @@ public final class ReplayCommand extends ResultCommand {
     @Mixin
     RegistryOptions registry = new RegistryOptions();
 
-    @Option(names = "--partitioner", paramLabel = "NAME", description = KeyPartitioner.HELP)
-    KeyPartitioner partitioner = KeyPartitioner.MURMUR2;
+    @Mixin
+    PartitionOptions placement = new PartitionOptions();
 
     @Option(names = "--show", description = "Print each selected record, decoded by its schema.")
     boolean show;
@@ -115,6 +115,7 @@ public final class ReplayCommand extends ResultCommand {
                     "--group cannot be combined with a filter, because the group would skip the other records for good."
                             + " Leave out --group, and choose the records with --from and --to. Or leave out the filter.");
         }
+        placement.check();
         filter.prepare(decoding);
         var selection = new ConsumeCommand.Selection(
                 TopicChoice.of(List.of(topic), null),
@@ -134,13 +135,18 @@ public final class ReplayCommand extends ResultCommand {
                 throw CliException.topicNotFound(target);
             }
             signal.onSignal(consumer::wakeup);
-            var run = new ReplayRun(producer, partitioner, target, dryRun, progress);
+            var run = new ReplayRun(
+                    producer,
+                    copy -> placement.place(copy, true, producer, client, err()),
+                    placement.keepsPartitions,
+                    target,
+                    dryRun,
+                    progress);
             boolean complete;
             try {
                 var loop = new ConsumeLoop(consumer, config, selection, show ? shown(run, decoding) : run, client);
                 complete = loop.run() && !loop.wasHeldBack();
-                progress.erase();
-                filter.explainResult();
+
             } catch (CliException e) {
                 producer.flush();
                 progress.erase();
@@ -149,6 +155,7 @@ public final class ReplayCommand extends ResultCommand {
                 }
                 throw e;
             }
+            progress.erase();
             report(run, complete);
             int exitCode = run.failure()
                     .map(failure -> FailureOutput.print(failure, commandLine()))

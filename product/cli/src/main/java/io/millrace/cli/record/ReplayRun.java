@@ -7,6 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -18,7 +19,8 @@ final class ReplayRun implements RecordDestination {
     private static final String DEAD_LETTER_HEADER = "__dlq.errors.topic";
 
     private final Producer<byte[], byte[]> producer;
-    private final KeyPartitioner partitioner;
+    private final UnaryOperator<ProducerRecord<byte[], byte[]>> placement;
+    private final boolean keepsPartitions;
     private final String target;
     private final boolean dryRun;
     private final ProgressLine progress;
@@ -27,12 +29,14 @@ final class ReplayRun implements RecordDestination {
 
     ReplayRun(
             Producer<byte[], byte[]> producer,
-            KeyPartitioner partitioner,
+            UnaryOperator<ProducerRecord<byte[], byte[]>> placement,
+            boolean keepsPartitions,
             String target,
             boolean dryRun,
             ProgressLine progress) {
         this.producer = producer;
-        this.partitioner = partitioner;
+        this.placement = placement;
+        this.keepsPartitions = keepsPartitions;
         this.target = target;
         this.dryRun = dryRun;
         this.progress = progress;
@@ -50,13 +54,14 @@ final class ReplayRun implements RecordDestination {
         if (failure.get() != null) {
             return;
         }
+        var copy = placement.apply(new ProducerRecord<>(
+                target, keepsPartitions ? next.partition() : null, next.key(), next.value(), next.headers()));
         if (dryRun) {
             sent.incrementAndGet();
             return;
         }
-        var copy = new ProducerRecord<>(target, null, next.key(), next.value(), next.headers());
         copy.headers().remove(SOURCE_HEADER).add(SOURCE_HEADER, source.getBytes(StandardCharsets.UTF_8));
-        var _ = producer.send(partitioner.place(copy, producer), (_, error) -> {
+        var _ = producer.send(copy, (_, error) -> {
             if (error == null) {
                 sent.incrementAndGet();
             } else {

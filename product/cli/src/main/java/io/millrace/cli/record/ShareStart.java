@@ -4,7 +4,7 @@ import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import java.time.Duration;
-import java.util.Collection;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
@@ -13,10 +13,12 @@ import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
 
-/** Sets where a share group starts to read partitions that it has not read before. The broker stores that for each group. */
+/** Sets where a share group starts to read partitions that it has not read before, and lets a new group read only committed records. */
 final class ShareStart {
     private static final String KEY = "share.auto.offset.reset";
+    private static final String ISOLATION_KEY = "share.isolation.level";
 
     private ShareStart() {}
 
@@ -39,18 +41,36 @@ final class ShareStart {
 
     private static void configure(Admin admin, String group, String value, boolean isExplicit) {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.GROUP, group);
-        boolean isKept = AdminCommand.await(
+        List<ConfigEntry> entries = AdminCommand.await(
                         admin.describeConfigs(List.of(resource)).all())
                 .values()
                 .stream()
                 .flatMap((Config config) -> config.entries().stream())
+                .toList();
+        boolean isKept = entries.stream()
                 .filter(entry -> entry.name().equals(KEY))
                 .anyMatch(entry -> value.equals(entry.value()) || (!isExplicit && isSet(entry)));
+        List<AlterConfigOp> changes = new ArrayList<>();
         if (!isKept) {
-            Collection<AlterConfigOp> change =
-                    List.of(new AlterConfigOp(new ConfigEntry(KEY, value), AlterConfigOp.OpType.SET));
+            changes.add(new AlterConfigOp(new ConfigEntry(KEY, value), AlterConfigOp.OpType.SET));
+        }
+        if (entries.stream().noneMatch(entry -> entry.name().equals(ISOLATION_KEY) && isSet(entry))
+                && isNew(admin, group)) {
+            changes.add(new AlterConfigOp(new ConfigEntry(ISOLATION_KEY, "read_committed"), AlterConfigOp.OpType.SET));
+        }
+        if (!changes.isEmpty()) {
             AdminCommand.await(
-                    admin.incrementalAlterConfigs(Map.of(resource, change)).all());
+                    admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+        }
+    }
+
+    /** A group that exists keeps its isolation level, because that also applies to its other members. */
+    private static boolean isNew(Admin admin, String group) {
+        try {
+            AdminCommand.await(admin.describeShareGroups(List.of(group)).all());
+            return false;
+        } catch (GroupIdNotFoundException _) {
+            return true;
         }
     }
 

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 public final class DecodeOptions {
     @Option(
             names = {"-d", "--decode"},
-            description = "Decode keys and values by their schemas, also for --key and --contains.")
+            description = "Decode keys and values by their schemas.")
     boolean decode;
 
     @Option(

@@ -53,6 +53,11 @@ public record LocalSchema(
         schema.validate(payload, indexes);
         List<String> losses = new ArrayList<>();
         Object content = schema.decode(payload, indexes, losses::add);
+        for (String loss : losses) {
+            if (loss.endsWith(ParsedSchema.NOT_UTF8)) {
+                throw new SchemaMismatchException(loss);
+            }
+        }
         String name = indexes.isEmpty() || indexes.equals(List.of(0))
                 ? null
                 : schema.recordName(indexes).orElse(null);

@@ -64,6 +64,7 @@ class ProduceFilesTest {
             unchanged | --key k                            | [1, 2]                                 | k=[1, 2]
             """)
     void sendsJson(String topic, String options, String json, String expected) throws IOException {
+        cluster.run("topic create " + topic + " --config retention.ms=-1");
         cluster.run("produce " + topic + " " + options + " --file " + write(topic + ".json", "\uFEFF" + json + "\r\n"));
 
         assertThat(consumed(topic, "")).containsExactly(expected);
@@ -255,11 +256,12 @@ class ProduceFilesTest {
         String again = "produce inexact --schema inexact --format json --file ";
 
         assertThat(cluster.run("consume inexact --decode --until-end"))
-                .contains("offset 1 of partition 0 is not shown exactly");
+                .contains("offset 1 of partition 0 is not decoded", "A string is not valid UTF-8")
+                .doesNotContain("\uFFFD");
         assertThat(cluster.run(
                         ExitCode.USAGE,
                         again + write("f", jsonLines("inexact --decode").getLast())))
-                .contains("A string is not valid UTF-8", "remove 'valueWarning'");
+                .contains("its value was not decoded");
         assertThat(cluster.run(ExitCode.USAGE, again + write("f", undecoded))).contains("its value was not decoded");
     }
 
@@ -314,16 +316,20 @@ class ProduceFilesTest {
             seconds  | --time-field at --time-unit seconds               | {"at": 1.5804720005E9}
             cells    | --time-column at --format csv --time-zone Etc/GMT-1 | n;At/1;31.01.2020 13:00:00.5
             """)
-    void takesTimestampsFromAFieldAndWarnsOfRetention(String topic, String options, String lines) throws IOException {
-        String output =
-                cluster.run("produce " + topic + " " + options + " --file " + write("times", lines.replace('/', '\n')));
+    void takesTimestampsFromAFieldOnceRetentionKeepsThem(String topic, String options, String lines)
+            throws IOException {
+        String produce = "produce " + topic + " " + options + " --file " + write("times", lines.replace('/', '\n'));
+        String keep = "config set --topic " + topic + " retention.ms=-1";
 
-        assertThat(output).contains("1 record ", "config set --topic " + topic + " retention.ms=-1");
+        assertThat(cluster.run(ExitCode.FAILED, produce)).contains("0 records ", keep);
+        cluster.run(keep);
+        cluster.run(produce);
+
         assertThat(jsonLines(topic)).singleElement().asString().contains("\"timestamp\":1580472000500");
     }
 
     @Test
-    void warnsOnlyIfTheTopicDoesNotKeepOldTimes() throws IOException {
+    void refusesOldTimesOnlyIfTheTopicDoesNotKeepThem() throws IOException {
         String produce = "produce kept --time-field at --file " + write("kept", "{\"at\":1580472000500}");
         cluster.run("topic create kept --config retention.ms=-1");
 
@@ -331,7 +337,7 @@ class ProduceFilesTest {
         assertThat(cluster.run(ExitCode.USAGE, "consume kept --until-end --from 1580472000500"))
                 .contains("write @1580472000500");
         cluster.run("config set --topic kept message.timestamp.type=LogAppendTime");
-        assertThat(cluster.run(produce)).contains("has replaced the times");
+        assertThat(cluster.run(ExitCode.FAILED, produce)).contains("message.timestamp.type=CreateTime");
     }
 
     @ParameterizedTest

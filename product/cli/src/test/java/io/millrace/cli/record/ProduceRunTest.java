@@ -10,7 +10,6 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.apache.kafka.clients.producer.MockProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.errors.RecordTooLargeException;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class ProduceRunTest {
     private final PrintWriter ignored = new PrintWriter(Writer.nullWriter());
-    private final ProduceRun run = new ProduceRun("t", Optional.empty(), false, ignored, ignored);
+    private final ProduceRun run = new ProduceRun("t", (next, _, _) -> next, false, ignored, ignored);
     private int flushes;
 
     /** Responds only while the command waits. */

@@ -3,6 +3,7 @@ package io.millrace.console.records;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
 import io.millrace.console.view.JsonObject;
+import io.millrace.formats.ByteText;
 import io.millrace.formats.DecodedBytes;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
@@ -19,7 +20,6 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,10 +104,7 @@ final class FieldColumns {
         read(RecordPart.VALUE, entry.value(), headers, cells);
         read(RecordPart.KEY, entry.key(), headers, cells);
         for (Header header : headers) {
-            found(
-                    child("headers", header.key()),
-                    () -> header.value() == null ? "null" : Utils.utf8(header.value()),
-                    cells);
+            found(child("headers", header.key()), () -> ByteText.of(header.value()), cells);
         }
         samplesLeft--;
         return List.of(cells);

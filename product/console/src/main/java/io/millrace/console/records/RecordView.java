@@ -6,6 +6,8 @@ import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
 import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
@@ -58,7 +60,10 @@ record RecordView(RecordDecoding decoding, int bytesMax) {
                 new JsonObject().put("size", size).put("cut", size > bytesMax).put("format", format);
         if (format.equals(DecodedBytes.TEXT)
                 || (format.equals(DecodedBytes.JSON) && isExactText(shown, size > bytesMax))) {
-            return data.put("text", Utils.utf8(shown));
+            // A cut within a character must not become U+FFFD.
+            CharBuffer text = CharBuffer.allocate(shown.length);
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(shown), text, false);
+            return data.put("text", text.flip().toString());
         }
         Optional.ofNullable(decoded.schemaId()).ifPresent(id -> data.put("schema", id.toString()));
         Optional.ofNullable(decoded.warning()).ifPresent(problem -> data.put("problem", problem));

@@ -4,19 +4,19 @@ import io.millrace.formats.DecodedBytes;
 import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.TextSearch;
-import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.RecordPart;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.record.internal.Record;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds text in keys, values and headers. It decodes only those with a schema id or a chosen decoder, so that a search passes millions of
+ * Finds text in keys, values and headers. It decodes only those that are no plain text or have a chosen decoder, so that a search passes millions of
  * other records. Letters of the Latin alphabet match in both cases.
  */
 final class TextFilter {
@@ -34,8 +34,8 @@ final class TextFilter {
 
     boolean matches(Record entry) {
         return isEmpty()
-                || wanted.isIn(searched(RecordPart.VALUE, decoding.value(), entry.value(), entry))
-                || wanted.isIn(searched(RecordPart.KEY, decoding.key(), entry.key(), entry))
+                || isIn(RecordPart.VALUE, decoding.value(), entry.value(), entry)
+                || isIn(RecordPart.KEY, decoding.key(), entry.key(), entry)
                 || matches(entry.headers());
     }
 
@@ -48,19 +48,26 @@ final class TextFilter {
         return Optional.ofNullable(problem).map(reason -> "The search saw only the bytes of some records: " + reason);
     }
 
+    /** A format without a schema is a guess, so its bytes count too. */
+    private boolean isIn(RecordPart part, Decoding chosen, @Nullable ByteBuffer bytes, Record entry) {
+        ByteBuffer searched = searched(part, chosen, bytes, entry);
+        return wanted.isIn(searched)
+                || (chosen == Decoding.AUTO && !Objects.equals(searched, bytes) && wanted.isIn(bytes));
+    }
+
     /** Returns the decoded JSON, or the bytes themselves. */
     private @Nullable ByteBuffer searched(RecordPart part, Decoding chosen, @Nullable ByteBuffer bytes, Record entry) {
         if (bytes == null || chosen == Decoding.TEXT) {
             return bytes;
         }
         List<Header> headers = Arrays.asList(entry.headers());
-        if (chosen == Decoding.AUTO && FramedBytes.prefixId(bytes) <= 0 && part.idHeader(headers) == null) {
+        if (chosen == Decoding.AUTO && !RecordDecoding.isEncoded(part, bytes, headers)) {
             return bytes;
         }
         DecodedBytes decoded = decoding.preview(part, bytes, headers, 0);
-        if (decoded.problem() != null && decoded.format().equals(DecodedBytes.BINARY)) {
-            // Eight bytes without a known schema are most likely an integer.
-            problem = decoded.schemaId() == null && bytes.remaining() == Long.BYTES ? problem : decoded.problem();
+        if (decoded.format().equals(DecodedBytes.BINARY) || decoded.format().equals(DecodedBytes.TEXT)) {
+            problem = Optional.ofNullable(RecordDecoding.searchProblem(bytes, decoded))
+                    .orElse(problem);
             return bytes;
         }
         DecodedJson json = DecodedJson.of(decoded, bytes, DECODED_CHARACTERS_MAX);

@@ -1,5 +1,6 @@
 package io.millrace.formats.avro;
 
+import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.nio.ByteBuffer;
@@ -126,7 +127,7 @@ final class AvroReader {
             String text = new String(bytes, StandardCharsets.UTF_8);
             if (text.indexOf(REPLACEMENT_CHARACTER) >= 0
                     && !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
-                losses.accept("A string is not valid UTF-8");
+                losses.accept("A string " + ParsedSchema.NOT_UTF8);
             }
             return text;
         }

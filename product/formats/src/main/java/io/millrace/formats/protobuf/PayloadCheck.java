@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.WireFormat;
+import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaLimits;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.IOException;
@@ -135,7 +136,7 @@ final class PayloadCheck {
                 } else if (!isForDecoding) {
                     in.skipRawBytes(in.readRawVarint32());
                 } else if (!in.readBytes().isValidUtf8()) {
-                    losses.accept(path.sentence("is not valid UTF-8"));
+                    losses.accept(path.sentence(ParsedSchema.NOT_UTF8));
                 }
             }
             case ENUM -> {

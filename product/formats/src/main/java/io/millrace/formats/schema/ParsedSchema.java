@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * ignore them.
  */
 public interface ParsedSchema {
+    /** Ends the loss of a string whose decoded text has U+FFFD for some bytes. Readers show the bytes of such a record instead. */
+    String NOT_UTF8 = "is not valid UTF-8";
+
     SchemaType type();
 
     /** The text that the registry stores and returns. It does not depend on white space, and keeps the order of the original. */

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes records as the parameters of a request say, and writes their JSON. It never contains a line break. May block for a schema. */
@@ -64,8 +65,10 @@ public final class RecordPrinter implements BatchMemory.RecordUse {
         this.decodesKey = decode.equals("true") || key.isPresent();
         this.decodesValue = decode.equals("true") || value.isPresent();
         this.embedsJson = decode.equals("json") && !decodesValue;
-        this.buildsTrees =
-                decodesKey || decodesValue || !query.allBytes("where").isEmpty();
+        this.buildsTrees = decodesKey
+                || decodesValue
+                || Stream.of("where", "contains", "key")
+                        .anyMatch(name -> !query.allBytes(name).isEmpty());
         this.decoding = Suppliers.memoize(() -> new RecordDecoding(
                 new SchemaCache(call.registry()), key.orElse(Decoding.AUTO), value.orElse(Decoding.AUTO)));
     }

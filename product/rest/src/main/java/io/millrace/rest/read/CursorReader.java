@@ -151,6 +151,11 @@ final class CursorReader {
         return Optional.ofNullable(problem);
     }
 
+    /** A sentence about the records that the filters could not decode. */
+    Optional<String> undecodedWarning() {
+        return query.where().flatMap(RecordFilter::undecodedWarning).or(query.literals()::undecodedWarning);
+    }
+
     Optional<RecordFilter> filter() {
         return query.where();
     }

@@ -3,7 +3,6 @@ package io.millrace.rest.read;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.broker.lag.StartPoint;
-import io.millrace.formats.RecordFilter;
 import io.millrace.http.ChargedBytes;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpBody;
@@ -165,7 +164,7 @@ final class EventStream implements PollSteps.Task, CursorReader.Output, HttpBody
         String warning = from.problem()
                 .filter(_ -> nowMs - failingSinceMs >= PollSteps.PATIENCE_MS)
                 .map(IOException::getMessage)
-                .or(() -> from.filter().flatMap(RecordFilter::undecodedWarning))
+                .or(from::undecodedWarning)
                 .orElse(null);
         if (warning != null && !warning.equals(warned) && nowMs - warnedMs >= HEARTBEAT_MS) {
             warned = warning;

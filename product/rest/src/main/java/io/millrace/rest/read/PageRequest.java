@@ -93,7 +93,7 @@ final class PageRequest implements PollSteps.Task, CursorReader.Output {
         if (!gaps.isEmpty()) {
             page.set("gaps", gaps);
         }
-        problem.or(() -> read.filter().flatMap(RecordFilter::undecodedWarning))
+        problem.or(read::undecodedWarning)
                 .or(() -> read.filter()
                         .filter(_ -> records.isEmpty())
                         .flatMap(RecordFilter::lastError)

@@ -39,7 +39,8 @@ record ReadQuery(
                     new LiteralFilter(
                             query.text("key").orElse(null),
                             query.all("header"),
-                            query.text("contains").orElse(null)),
+                            query.text("contains").orElse(null),
+                            printer::decoding),
                     query.text("where").map(expression -> RecordFilter.compile(expression, printer.decoding())),
                     printer);
         } catch (IllegalArgumentException e) {
@@ -73,10 +74,10 @@ record ReadQuery(
 
     boolean matches(RecordFields fields) {
         try {
-            return literals.matches(fields.headers(), part -> printer.text(part, fields))
+            return literals.matches(fields, part -> printer.text(part, fields))
                     && (where.isEmpty() || where.get().matches(fields));
-        } catch (IllegalArgumentException tooMuchWork) {
-            throw new RestException(400, tooMuchWork.getMessage());
+        } catch (IllegalArgumentException withoutResult) {
+            throw new RestException(400, withoutResult.getMessage());
         }
     }
 }

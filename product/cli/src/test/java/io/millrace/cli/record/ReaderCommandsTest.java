@@ -1,0 +1,177 @@
+package io.millrace.cli.record;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.millrace.cli.command.ExitCode;
+import io.millrace.cli.migration.LocalCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code consume}, {@code replay}, {@code produce} and {@code sql} give exactly the selected, committed records, or fail. */
+@Tag("system")
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ReaderCommandsTest {
+    private static final String FEBRUARY = " --from 2026-02-01 --to 2026-03-01";
+
+    private Path directory;
+    private LocalCluster cluster;
+
+    @BeforeAll
+    void start(@TempDir Path data) throws Exception {
+        directory = data;
+        cluster = new LocalCluster(
+                data.resolve("broker"),
+                Map.of("durability", "memory", "num.partitions", "1", "group.initial.rebalance.delay.ms", "0"));
+        cluster.run("topic create visits --config retention.ms=-1");
+        try (var producer = cluster.producer(Map.of())) {
+            for (String day : List.of("02-05", "03-05", "01-10", "02-10", "04-01")) {
+                long ms = Instant.parse("2026-" + day + "T10:00:00Z").toEpochMilli();
+                producer.send(new ProducerRecord<>("visits", 0, ms, "k", day)).get();
+            }
+        }
+    }
+
+    @AfterAll
+    void stop() {
+        cluster.close();
+    }
+
+    private Path file(String content) throws IOException {
+        return Files.writeString(Files.createTempFile(directory, "input", ""), content);
+    }
+
+    private List<String> lines(String command) {
+        return cluster.run(command).lines().toList();
+    }
+
+    @Test
+    void selectsByTimestampsThatAreOutOfOrder() throws IOException {
+        assertThat(lines("consume visits" + FEBRUARY)).containsExactly("02-05", "02-10");
+        assertThat(lines("consume visits --from 2026-02-01 --until-end"))
+                .containsExactly("02-05", "03-05", "02-10", "04-01");
+        assertThat(cluster.run("replay visits --into visits --dry-run" + FEBRUARY))
+                .contains("sends 2 records");
+        assertThat(cluster.run("sql SELECT\tvalueText\tFROM\tvisits --json" + FEBRUARY))
+                .contains("02-05", "02-10")
+                .hasLineCount(2);
+        assertThat(cluster.run("sql SELECT\tvalueText\tFROM\tlatest.visits --json" + FEBRUARY))
+                .contains("02-10")
+                .hasLineCount(1);
+    }
+
+    @Test
+    void aGroupSkipsNoRecordAfterTheEndOfItsRange() {
+        assertThat(cluster.run(ExitCode.FAILED, "consume visits --group batches" + FEBRUARY))
+                .startsWith("02-05\n")
+                .contains("1 record(s) before the time");
+        assertThat(lines("consume visits --group batches --from 2026-04-01 --until-end"))
+                .containsExactly("03-05", "01-10", "02-10", "04-01");
+        assertThat(cluster.run(ExitCode.USAGE, "replay visits --into visits --group some --key k"))
+                .contains("for good");
+    }
+
+    @Test
+    void purgeKeepsEveryRecordFromItsTimeOn() {
+        assertThat(cluster.run("topic purge visits --before 2026-02-01 --dry-run"))
+                .contains("0 offsets");
+    }
+
+    @Test
+    void readsCommittedRecordsAndMarksOthers() throws Exception {
+        cluster.run("topic create payments");
+        try (var producer = cluster.producer(Map.of("transactional.id", "payments"))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "failed")).get();
+            producer.abortTransaction();
+            cluster.produce("payments", "paid");
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "open")).get();
+
+            assertThat(lines("consume payments --until-end")).containsExactly("paid");
+            assertThat(cluster.run("replay payments --into visits --dry-run --json"))
+                    .containsPattern("\"complete\": ?false");
+            assertThat(lines("consume payments --until-end --aborted"))
+                    .containsExactly("[aborted] failed", "paid", "[unstable] open");
+            producer.commitTransaction();
+        }
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> lines("consume payments --until-end").equals(List.of("paid", "open")));
+        assertThat(lines("consume payments --share payers --count 1")).containsExactly("paid");
+        Path export = file(cluster.run("consume payments --until-end --aborted --json"));
+        assertThat(cluster.run(ExitCode.USAGE, "produce payments --format json --file " + export))
+                .contains("its transaction is aborted");
+    }
+
+    @Test
+    void searchesEncodedRecordsAndFailsForAMisspelledField() throws IOException {
+        cluster.run("schema register orders-value "
+                + file("{\"type\":\"record\",\"name\":\"O\",\"fields\":[{\"name\":\"id\",\"type\":\"long\"}]}"));
+        cluster.run(
+                "produce orders --schema orders-value --file " + file("{\"id\":1}\n{\"id\":4711}\n{\"id\":471100}\n"));
+
+        assertThat(lines("consume orders --until-end --contains 4711 --format %o"))
+                .containsExactly("1", "2");
+        assertThat(lines("consume orders --until-end --where value.id==2")).isEmpty();
+        assertThat(cluster.run(ExitCode.FAILED, "consume orders --until-end --where value.di==1"))
+                .contains("no record has the field value.di");
+
+        cluster.run("produce orders --format json --file " + file("{\"valueBase64\":\"AAAAAGMCAw==\"}"));
+        assertThat(cluster.run(ExitCode.FAILED, "consume orders --until-end --contains 4711"))
+                .contains("could not decode");
+    }
+
+    @Test
+    void keysStayInOnePartition() throws IOException {
+        Path keys = file(IntStream.range(0, 24).mapToObj(i -> "k" + i + ":v\n").collect(Collectors.joining()));
+        cluster.run("topic create three kept --partitions 3");
+        cluster.run("topic create six --partitions 6");
+        cluster.run("produce three --key-separator : --partitioner crc32 --file " + keys);
+        Path export = file(cluster.run("consume three --until-end --json"));
+
+        cluster.run("replay three --into three");
+        cluster.run("produce three --key-separator : --file " + keys);
+        cluster.run("produce six --format json --file " + export);
+        cluster.run("produce six --key-separator : --file " + keys);
+        cluster.run("produce kept --format json --keep-partitions --file " + export);
+
+        assertThat(places("three")).hasSize(24).isEqualTo(places("kept"));
+        assertThat(places("six")).hasSize(24);
+    }
+
+    @Test
+    void refusesCopiesIntoATopicWithAnUnknownPartitioner() throws Exception {
+        cluster.run("topic create custom --partitions 2");
+        try (var producer = cluster.producer(Map.of())) {
+            for (int i = 0; i < 16; i++) {
+                producer.send(new ProducerRecord<>("custom", 1, "k" + i, "v")).get();
+            }
+        }
+        assertThat(cluster.run(ExitCode.USAGE, "replay custom --into custom")).contains("--keep-partitions");
+        assertThat(cluster.run("replay custom --into custom --keep-partitions")).contains("Sent 16 records");
+        assertThat(places("custom")).hasSize(16);
+        cluster.run("produce custom --key k --file " + file("v"));
+    }
+
+    private Set<String> places(String topic) {
+        return Set.copyOf(lines("consume " + topic + " --until-end --format %k:%p"));
+    }
+}

@@ -42,6 +42,12 @@ abstract class RegistryCommand extends ResultCommand {
         }
     }
 
+    static void refuseAmbiguous(SchemaFile file, Optional<String> ambiguity) {
+        if (ambiguity.isPresent()) {
+            throw CliException.usage(file.name() + ": " + ambiguity.get());
+        }
+    }
+
     @Override
     public Integer call() {
         String subject = subject();

@@ -137,6 +137,11 @@ final class SchemaCheckCommand extends RegistryCommand {
         SchemaSource source = options.source(file, subject, registry);
         warning(source, registry).ifPresent(this::warn);
         try {
+            Optional<String> ambiguity = registry.ambiguity(source);
+            if (ambiguity.isPresent()
+                    && registry.lookUp(subject, source, normalize).isEmpty()) {
+                refuseAmbiguous(file, ambiguity);
+            }
             boolean isNew = (version == null || version == RegistryClient.LATEST)
                     && StoredSchemas.liveVersions(registry, subject).isEmpty();
             if (version != null && !isNew) {
@@ -173,6 +178,7 @@ final class SchemaCheckCommand extends RegistryCommand {
         SchemaFile file = SchemaFile.read(newPath);
         var candidate =
                 new FileCompatibility.Named(file.name(), file.parse(file.type(options.type, () -> null), imported));
+        refuseAmbiguous(file, candidate.schema().ambiguity());
         candidate.schema().warning().ifPresent(this::warn);
         List<FileCompatibility.Named> earlier = against.stream()
                 .map(SchemaFile::read)

@@ -65,6 +65,7 @@ final class SchemaRegisterCommand extends RegistryCommand {
                 report(existing.get(), false);
                 return ExitCode.DONE;
             }
+            refuseAmbiguous(file, registry.ambiguity(source));
             int id = registry.register(subject, source, normalize);
             report(
                     registry.lookUp(subject, source, normalize)

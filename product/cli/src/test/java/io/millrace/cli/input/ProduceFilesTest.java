@@ -222,15 +222,19 @@ class ProduceFilesTest {
     }
 
     @Test
-    void warnsOfNestedMessagesAfterAMap() throws IOException {
+    void refusesNestedMessagesAfterAMapUnlessAClientHasRegisteredThem() throws IOException {
         String file = "syntax = \"proto3\"; message Order { %s %s }";
         String map = "map<string, string> labels = 1;";
         String nested = "message Paid {} message Refunded {}";
 
         var risky = write("risky.proto", file.formatted(map, nested));
         for (String command : List.of("check after ", "register after ", "check " + risky + " --against ")) {
-            assertThat(cluster.run("schema " + command + risky)).contains("Declare nested messages before maps");
+            assertThat(cluster.run(ExitCode.USAGE, "schema " + command + risky))
+                    .contains("can read a record of Order.Paid as another message");
         }
+        String printedByRegistry = file.formatted(map, nested) + "\n// Map entries take no index.\n";
+        cluster.run("schema register after " + write("stored.proto", printedByRegistry));
+        assertThat(cluster.run("schema register after " + risky)).contains("Nothing has changed");
         cluster.run("topic create after --partitions 1");
         cluster.run("produce after --schema after --message Refunded --file " + write("f", "{}"));
         assertThat(cluster.run("consume after --decode --json --until-end"))

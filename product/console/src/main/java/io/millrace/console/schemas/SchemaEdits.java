@@ -27,15 +27,22 @@ public record SchemaEdits(ConsoleView view) {
         String subject = request.text("subject");
         SchemaSource source = source(request);
         Optional<Integer> same = registry.lookUp(subject, source, false).map(VersionedSchema::version);
-        return new JsonObject()
-                .put("version", same.orElse(null))
-                .put(
-                        "problems",
-                        same.isPresent() ? List.of() : registry.incompatibilities(subject, null, source, false));
+        List<String> problems = new ArrayList<>();
+        if (same.isEmpty()) {
+            problems.addAll(registry.incompatibilities(subject, null, source, false));
+            registry.ambiguity(source).ifPresent(problems::add);
+        }
+        return new JsonObject().put("version", same.orElse(null)).put("problems", problems);
     }
 
     public JsonObject register(ConsoleRequest request) throws ConsoleException, IOException {
-        return new JsonObject().put("id", registry().register(request.text("subject"), source(request), false));
+        RegistryClient registry = registry();
+        SchemaSource source = source(request);
+        Optional<String> ambiguity = registry.ambiguity(source);
+        if (ambiguity.isPresent()) {
+            throw new ConsoleException(ambiguity.get());
+        }
+        return new JsonObject().put("id", registry.register(request.text("subject"), source, false));
     }
 
     private RegistryClient registry() throws ConsoleException {

@@ -113,6 +113,7 @@ final class AvroCompatibility {
     }
 
     private void compareContent(Schema reader, Schema writer, ValuePath path) {
+        AvroLogicalChanges.problem(reader, writer).ifPresent(problem -> report(path, problem));
         switch (reader.getType()) {
             case RECORD -> reader.getFields().forEach(field -> compareField(field, writer, path.then(field.name())));
             case ARRAY -> add(reader.getElementType(), writer.getElementType(), path.then("[]"));

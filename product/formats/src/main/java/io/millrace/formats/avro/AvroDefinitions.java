@@ -78,9 +78,9 @@ final class AvroDefinitions {
         return SchemaJson.excerpt(String.valueOf(e.getMessage()), MESSAGE_LENGTH_MAX);
     }
 
-    private String checked(String text, boolean checkNames) throws InvalidSchemaException {
+    private String checked(String text, boolean isNew) throws InvalidSchemaException {
         return AvroParserNames.counted(
-                type(SchemaJson.read(AvroText.READER, text), new Place("", ValuePath.ROOT, 0, checkNames))
+                type(SchemaJson.read(AvroText.READER, text), new Place("", ValuePath.ROOT, 0, isNew))
                         .toString());
     }
 
@@ -111,6 +111,13 @@ final class AvroDefinitions {
 
     private JsonNode definition(ObjectNode json, Place place) throws InvalidSchemaException {
         String kind = json.path("type").asText();
+        if (place.isNew
+                && isDecimal(json)
+                && !(json.path("precision").isInt()
+                        && (!json.has("scale") || json.path("scale").isInt()))) {
+            throw place.invalid("a decimal needs whole numbers without quotes, such as \"precision\": 10, \"scale\": 2."
+                    + " Otherwise clients take it for plain bytes");
+        }
         switch (kind) {
             case "record", "error" -> fields(json, define(json, place), place);
             case "fixed" -> define(json, place);
@@ -132,6 +139,11 @@ final class AvroDefinitions {
         return json;
     }
 
+    private static boolean isDecimal(JsonNode json) {
+        return json.path("logicalType").asText().equals("decimal")
+                && Set.of("bytes", "fixed").contains(json.path("type").asText());
+    }
+
     private void fields(ObjectNode record, String namespace, Place place) throws InvalidSchemaException {
         if (!record.path("fields").isArray()) {
             throw place.invalid("a record needs an array \"fields\"");
@@ -139,6 +151,11 @@ final class AvroDefinitions {
         for (JsonNode field : record.path("fields")) {
             Place inner = place.inner(namespace, place.path.then(place.name(field.path("name"), "field name")));
             ((ObjectNode) field).set("type", type(field.path("type"), inner));
+            if (place.isNew && isDecimal(field)) {
+                throw inner.invalid(
+                        "the decimal is declared beside the type, so clients take it for plain bytes. Write"
+                                + " \"type\": {\"type\": \"bytes\", \"logicalType\": \"decimal\", \"precision\": 10, \"scale\": 2}");
+            }
             if (field.has("order") && !field.path("order").asText().matches("(?i)ascending|descending|ignore")) {
                 throw inner.invalid("\"order\" must be ascending, descending or ignore");
             }
@@ -201,20 +218,19 @@ final class AvroDefinitions {
         }
     }
 
-    private record Place(String namespace, ValuePath path, int depth, boolean checkNames) {
+    private record Place(String namespace, ValuePath path, int depth, boolean isNew) {
         /** The full name of each nested type repeats the namespace. */
         static final int NAME_LENGTH_MAX = 1_000;
 
         Place inner(String innerNamespace, ValuePath innerPath) {
-            return new Place(innerNamespace, innerPath, depth + 1, checkNames);
+            return new Place(innerNamespace, innerPath, depth + 1, isNew);
         }
 
         String name(JsonNode name, String kind) throws InvalidSchemaException {
             if (!name.isTextual()) {
                 throw invalid("a " + kind + " is missing or is not a string");
             }
-            if (checkNames
-                    && !NameValidator.UTF_VALIDATOR.validate(name.textValue()).isOK()) {
+            if (isNew && !NameValidator.UTF_VALIDATOR.validate(name.textValue()).isOK()) {
                 throw invalid("the " + kind + " " + SchemaJson.excerpt(name)
                         + " is invalid. Use letters, digits and underscores, and do not start with a digit");
             }

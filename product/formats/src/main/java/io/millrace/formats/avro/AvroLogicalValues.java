@@ -39,6 +39,12 @@ final class AvroLogicalValues {
         return type.getLogicalType() == null ? "" : type.getLogicalType().getName();
     }
 
+    /** Also true if the library ignores the declaration, because its precision or scale is invalid. */
+    static boolean declaresDecimal(Schema type) {
+        return (type.getType() == Schema.Type.BYTES || type.getType() == Schema.Type.FIXED)
+                && "decimal".equals(type.getProp("logicalType"));
+    }
+
     static Object fromNumber(Schema type, long value) {
         String name = name(type);
         if (name.equals("date")) {

@@ -30,7 +30,7 @@ public final class AvroSchema implements ParsedSchema {
         this.canonical = canonical;
     }
 
-    /** @param strict also rejects invalid defaults and names */
+    /** @param strict also rejects invalid defaults, names and decimals */
     public static ParsedSchema parse(SchemaText text, boolean strict) throws InvalidSchemaException {
         AvroDefinitions definitions = new AvroDefinitions(strict);
         for (SchemaText.Import imported : text.imports()) {

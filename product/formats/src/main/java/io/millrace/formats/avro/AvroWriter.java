@@ -35,6 +35,7 @@ final class AvroWriter {
     private static final Pattern BINARY = Pattern.compile("[\\x00-\\x08\\x0B\\x0C\\x0E-\\x1F\\x7F\\x81-\\x9F]");
 
     private static final Pattern AMOUNT = Pattern.compile("\\d[\\d.,' \\xA0]\\d");
+    private static final Pattern NUMBER = Pattern.compile("[-+]?\\d[\\d.,]*");
     private static final Pattern DECIMAL_OR_UUID = Pattern.compile("-?\\d+\\.\\d+|[-\\p{XDigit}]{36}");
 
     private enum Notation {
@@ -260,6 +261,12 @@ final class AvroWriter {
                     : logicalBytes(type, json, isDeclared);
             dependsOnEncoding = true;
             return bytes;
+        }
+        if (notation != Notation.DEFAULT
+                && AvroLogicalValues.declaresDecimal(type)
+                && (json.isNumber() || NUMBER.matcher(json.asText()).matches())) {
+            throw new AvroMismatch("the decimal has an invalid precision or scale, so " + SchemaJson.excerpt(json)
+                    + " would not be stored as a number. Register a version that has both as numbers without quotes");
         }
         byte[] bytes = rawBytes(type, json, notation);
         dependsOnEncoding |= notation != Notation.DEFAULT && bytes.length > 0;

@@ -194,6 +194,26 @@ public final class ProtobufSchema implements ParsedSchema {
                         + " mistake one for another. Declare nested messages before maps.");
     }
 
+    /** A text that a registry has printed says how it counts. A message without a sibling cannot be mistaken for one. */
+    @Override
+    public Optional<String> ambiguity() {
+        if (entries != MapEntries.UNCOUNTED || origin.isMarked()) {
+            return Optional.empty();
+        }
+        Set<String> records = recordIndexes().keySet();
+        return Names.messages(origin.compiled()).stream()
+                .filter(message -> records.contains(message.getFullName()))
+                .filter(message -> Stream.of(indexesOf(message), indexesOf(inFile(message)))
+                        .anyMatch(indexes -> MapEntries.candidates(origin.compiled(), indexes)
+                                        .size()
+                                > 1))
+                .map(Descriptor::getFullName)
+                .min(String::compareTo)
+                .map(
+                        name -> "Clients can read a record of " + name + " as another message, because they number the"
+                                + " nested messages after a map differently. Declare nested messages before maps, which changes no field.");
+    }
+
     /** Leaves out the types of fields. They are nearly always parts of a record, so their indexes are never written. */
     private Map<String, List<Integer>> recordIndexes() {
         Set<Descriptor> parts = Names.messages(file).stream()

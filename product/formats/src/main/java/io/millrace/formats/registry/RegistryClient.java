@@ -1,9 +1,12 @@
 package io.millrace.formats.registry;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.schema.InvalidSchemaException;
+import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaText;
+import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -247,5 +250,17 @@ public final class RegistryClient {
 
     private static String configPath(@Nullable String subject) {
         return subject == null ? "/config" : "/config/" + escape(subject);
+    }
+
+    /** The {@link ParsedSchema#ambiguity} of a file. Empty for an invalid one, which the registry refuses with its own reason. */
+    public Optional<String> ambiguity(SchemaSource source) throws IOException {
+        if (source.type() != SchemaType.PROTOBUF || !source.text().contains("map")) {
+            return Optional.empty();
+        }
+        try {
+            return SchemaParser.parse(withImports(source)).ambiguity();
+        } catch (InvalidSchemaException leftToTheRegistry) {
+            return Optional.empty();
+        }
     }
 }

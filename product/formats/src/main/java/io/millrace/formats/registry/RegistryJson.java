@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** Writes the bodies of a client's requests and reads those of the responses. */
 final class RegistryJson {
@@ -85,11 +86,21 @@ final class RegistryJson {
         }
         String type = json.path("schemaType").asText(SchemaType.AVRO.name());
         try {
-            return new SchemaSource(SchemaType.valueOf(type), text(json, "schema"), references);
+            return new SchemaSource(SchemaType.valueOf(type), text(json, "schema"), references, writeRules(json));
         } catch (IllegalArgumentException e) {
             throw new IOException(
                     "The schema has the type " + type + ", but only AVRO, PROTOBUF and JSON are supported", e);
         }
+    }
+
+    /** Rules for migrations, and those with the mode READ, concern only consumers. */
+    private static List<String> writeRules(JsonNode json) {
+        return Stream.of("domainRules", "encodingRules")
+                .flatMap(kind -> json.path("ruleSet").path(kind).valueStream())
+                .filter(rule -> !rule.path("disabled").asBoolean()
+                        && !rule.path("mode").asText().equals("READ"))
+                .map(rule -> rule.path("name").asText())
+                .toList();
     }
 
     static VersionedSchema version(JsonNode json) throws IOException {

@@ -58,7 +58,7 @@ public final class SchemaEncoder {
     /**
      * @param version a number, or {@link RegistryClient#LATEST}
      * @param message the name of a Protobuf message; null for the first one, and for other formats
-     * @throws SchemaMismatchException if the schema has no such message
+     * @throws SchemaMismatchException if the schema has no such message, or has rules for writing
      */
     public static SchemaEncoder of(RegistryClient client, String subject, int version, @Nullable String message)
             throws IOException, InvalidSchemaException, SchemaMismatchException {
@@ -68,6 +68,7 @@ public final class SchemaEncoder {
     /** The same for a schema that the caller has found already. */
     public static SchemaEncoder of(RegistryClient client, VersionedSchema found, @Nullable String message)
             throws IOException, InvalidSchemaException, SchemaMismatchException {
+        found.source().requireNoWriteRules();
         ParsedSchema schema = SchemaParser.parse(client.withImports(found.source()));
         if (message != null && schema.type() != SchemaType.PROTOBUF) {
             throw new SchemaMismatchException("Only Protobuf has messages to choose from, but the format of subject '"

@@ -41,6 +41,14 @@ public interface ParsedSchema {
         return this;
     }
 
+    /**
+     * The reason why a person's file must not be registered: its id would not tell which message a record has. Serializers may register such
+     * a schema, because they get the id for their way to count.
+     */
+    default Optional<String> ambiguity() {
+        return Optional.empty();
+    }
+
     /** Describes a risk of a valid schema, for the person who registers it. */
     default Optional<String> warning() {
         return Optional.empty();

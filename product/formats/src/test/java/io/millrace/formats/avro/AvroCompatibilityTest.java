@@ -6,8 +6,10 @@ import static io.millrace.formats.avro.AvroSamples.quoted;
 import static io.millrace.formats.avro.AvroSamples.record;
 import static io.millrace.formats.avro.AvroSamples.recordOf;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.schema.ParsedSchema;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayInputStream;
@@ -49,6 +51,20 @@ class AvroCompatibilityTest {
             {'type':'enum','name':'E','symbols':['X'],'default':'X'} | {'type':'enum','name':'E','symbols':['X','Y']} |
             ['null','R']                    | ['null','R']                     |
             ['null',{'type':'record','name':'S','fields':[{'name':'b','type':'int'}]}] | ['null',{'type':'record','name':'S','fields':[]}] | Field 'a.b': the reader has no default
+            {'type':'bytes','logicalType':'decimal','precision':10,'scale':4} | {'type':'bytes','logicalType':'decimal','precision':10,'scale':2} | decimal with scale 4 would read the writer's decimal with scale 2
+            ['null',{'type':'bytes','logicalType':'decimal','precision':10,'scale':4}] | {'type':'bytes','logicalType':'decimal','precision':10,'scale':2} | as another value
+            {'type':'bytes','logicalType':'decimal','precision':12,'scale':2} | {'type':'bytes','logicalType':'decimal','precision':10,'scale':2} |
+            {'type':'bytes','logicalType':'decimal','precision':8,'scale':2} | {'type':'bytes','logicalType':'decimal','precision':10,'scale':2} | precision is 8
+            {'type':'bytes','logicalType':'decimal','precision':10,'scale':2} | 'string' | as another value
+            'bytes' | {'type':'bytes','logicalType':'decimal','precision':10,'scale':2} | as another value
+            {'type':'bytes','logicalType':'big-decimal'} | {'type':'bytes','logicalType':'decimal','precision':10,'scale':2} | as another value
+            {'type':'long','logicalType':'timestamp-micros'} | {'type':'long','logicalType':'timestamp-millis'} | as another value
+            {'type':'long','logicalType':'local-timestamp-millis'} | {'type':'long','logicalType':'timestamp-millis'} | as another value
+            {'type':'long','logicalType':'timestamp-millis'} | {'type':'int','logicalType':'date'} | as another value
+            {'type':'long','logicalType':'time-micros'} | {'type':'int','logicalType':'time-millis'} | as another value
+            {'type':'long','logicalType':'timestamp-millis'} | 'long' |
+            'long' | {'type':'int','logicalType':'date'} |
+            {'type':'string','logicalType':'uuid'} | {'type':'string','logicalType':'varchar'} |
             """)
     void comparesTypes(String reader, String writer, String problem) throws Exception {
         List<String> problems = parse(recordOf(reader)).problemsReading(parse(recordOf(writer)));
@@ -58,6 +74,30 @@ class AvroCompatibilityTest {
         } else {
             assertThat(problems).singleElement().asString().contains(problem);
         }
+    }
+
+    @Test
+    void refusesANewDecimalThatClientsTakeForBytes() {
+        for (String field : List.of(
+                "{'name':'a','type':{'type':'bytes','logicalType':'decimal','precision':'10','scale':'2'}}",
+                "{'name':'a','type':{'type':'bytes','logicalType':'decimal','scale':2}}",
+                "{'name':'a','type':'bytes','logicalType':'decimal','precision':10,'scale':2}")) {
+            assertThatThrownBy(() -> parse(record(field)))
+                    .hasMessageContainingAll("Field 'a'", "take it for plain bytes");
+        }
+    }
+
+    @Test
+    void storedDecimalWithQuotedScaleLoadsTakesNoNumberAndCanBeCorrected() throws Exception {
+        ParsedSchema stored = SchemaParser.parse(
+                AvroSamples.text(recordOf("{'type':'bytes','logicalType':'decimal','precision':'10','scale':'2'}")));
+
+        assertThat(AvroSamples.encode(stored, "{'a':'AQID'}")).containsExactly(6, 1, 2, 3);
+        assertThatThrownBy(() -> AvroSamples.encode(stored, "{'a':'1200'}"))
+                .hasMessageContaining("would not be stored as a number");
+        assertThat(parse(recordOf("{'type':'bytes','logicalType':'decimal','precision':10,'scale':2}"))
+                        .problemsReading(stored))
+                .isEmpty();
     }
 
     @Test

@@ -269,4 +269,22 @@ class ProtobufSchemaTest {
     private static String base64(FileDescriptorProto file) {
         return Base64.getEncoder().encodeToString(file.toByteArray());
     }
+
+    @Test
+    void fileIsAmbiguousOnlyIfARecordCanBeTakenForItsSibling() throws Exception {
+        String map = "map<string, string> labels = 1;";
+        String nested = "message Charge {} message Refund {}";
+        ParsedSchema ambiguous = ProtobufSamples.proto3("message M { " + map + nested + " }");
+
+        assertThat(ambiguous.ambiguity()).get().asString().contains("M.Charge");
+        for (String body :
+                List.of(nested + map, map + "message One {}", map + nested + "Charge c = 2; Refund r = 3;")) {
+            assertThat(ProtobufSamples.proto3("message M { " + body + " }").ambiguity())
+                    .isEmpty();
+        }
+        for (ParsedSchema stored :
+                List.of(ambiguous, ambiguous.withOtherIndexes().orElseThrow())) {
+            assertThat(ProtobufSamples.parse(stored.canonical()).ambiguity()).isEmpty();
+        }
+    }
 }

@@ -77,6 +77,7 @@ public final class SchemaEncoders {
                 return SchemaEncoder.of(registry, known.get(), choice.message());
             }
             id = registry.register(choice.subject(), source, false);
+            source = registry.schema(new SchemaId.Numeric(id)).orElse(source); // it can have inherited rules
         }
         return SchemaEncoder.of(
                 registry,

@@ -50,6 +50,23 @@ class TeamCommandsTest {
     }
 
     @Test
+    void refusesADefaultThatTakesATopicOutOfItsRange(@TempDir Path data) throws IOException {
+        try (BrokerServer broker = InProcessCommands.broker(data, Map.of())) {
+            var commands = InProcessCommands.of(broker);
+            commands.run("topic create a.t");
+            commands.run("topic create older.t");
+            commands.run("quota set --prefix a. max.retention.ms=30d");
+            commands.run("quota set --prefix older. max.retention.ms=1d");
+
+            commands.run("config set log.retention.ms=864000000");
+            assertThat(commands.run(ExitCode.FAILED, "config set log.retention.ms=-1"))
+                    .contains("the topic a.t would have retention.ms=-1");
+            commands.run("config set retention.ms=864000000 --topic a.t");
+            commands.run("config set log.retention.ms=-1");
+        }
+    }
+
+    @Test
     void restoresATeamThatIsAboveItsLimits(@TempDir Path data) throws IOException {
         Path backup = data.resolve("backup");
         try (BrokerServer source = InProcessCommands.broker(data.resolve("source"), Map.of())) {

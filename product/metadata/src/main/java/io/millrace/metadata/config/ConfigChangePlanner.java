@@ -202,6 +202,7 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
         return new DynamicConfigRules(DynamicBrokerConfigRules::require, values, (set, remove, after) -> {
             DynamicBrokerConfigRules.check(broker, values, set, remove);
             DynamicBrokerConfigRules.checkConflicts(effective.brokerValues(image, set));
+            new TeamRanges(effective).refusalOfDefaults(image, broker, after).ifPresent(ConfigChangePlanner::refuse);
             if (set.containsKey(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE)
                     && image.featureLevel() < FeatureLevel.DISK_FAULTS) {
                 // Older brokers would show the new value, and go on with that of their start.

@@ -81,6 +81,23 @@ public record EffectiveConfig(int brokerId, StaticConfig staticConfig) {
         return new ConfigValues(name -> value(TopicConfigs.require(name), ownValues, layers));
     }
 
+    /**
+     * The values of a topic after a change of the brokers' dynamic configuration.
+     *
+     * @param broker the id of this broker, or empty for all brokers
+     * @param dynamic all dynamic values of that resource
+     */
+    ConfigValues topicValues(
+            ClusterImage image, Map<String, String> ownValues, String broker, Map<String, String> dynamic) {
+        BrokerConfigLayers now = layers(image);
+        var layers = new BrokerConfigLayers(
+                broker.isEmpty() ? now.broker() : dynamic,
+                broker.isEmpty() ? dynamic : now.allBrokers(),
+                now.file(),
+                now.defaults());
+        return new ConfigValues(name -> value(TopicConfigs.require(name), ownValues, layers));
+    }
+
     /** Whether topics without a min.insync.replicas of their own have the {@link MinInSyncDefault}. */
     public boolean usesMinInSyncDefault(ClusterImage image) {
         return MinInSyncDefault.isUsedBy(image) && !layers(image).isSet(MIN_IN_SYNC);

@@ -1,6 +1,7 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.team.TeamLimits;
@@ -33,23 +34,50 @@ public record TeamRanges(EffectiveConfig effective) {
                 .findFirst();
     }
 
+    /**
+     * Returns the reason why the brokers cannot get these dynamic values: a topic that is within a range would leave it with the new default.
+     *
+     * @param broker the id of this broker, or empty for all brokers
+     */
+    Optional<String> refusalOfDefaults(ClusterImage image, String broker, Map<String, String> dynamic) {
+        return image.topics().values().stream()
+                .map(TopicImage::name)
+                .flatMap(topic -> TeamLimits.forTopic(image, topic).stream().flatMap(team -> {
+                    Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
+                    ConfigValues before = effective.topicValues(image, own);
+                    ConfigValues after = effective.topicValues(image, own, broker, dynamic);
+                    boolean hadDefault = followsReplicas(image, own);
+                    boolean hasDefault = hadDefault && !dynamic.containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+                    return team.settings().stream()
+                            .filter(setting -> refusal(team, topic, setting, before, hadDefault)
+                                    .isEmpty())
+                            .flatMap(setting -> refusal(team, topic, setting, after, hasDefault).stream());
+                }))
+                .findFirst();
+    }
+
+    private boolean followsReplicas(ClusterImage image, Map<String, String> settings) {
+        return !settings.containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG) && effective.usesMinInSyncDefault(image);
+    }
+
     private Stream<String> refusals(ClusterImage image, String topic, Map<String, String> settings) {
+        ConfigValues values = effective.topicValues(image, settings);
         int partitions =
                 image.topic(topic).map(found -> found.partitions().size()).orElse(0);
         return TeamLimits.forTopic(image, topic).stream()
                 .flatMap(team -> Stream.concat(
                         team.settingsRefusal(TeamLimits.PARTITIONS, settings, partitions).stream(),
                         team.settings().stream()
-                                .flatMap(setting -> refusal(image, team, topic, setting, settings).stream())));
+                                .flatMap(setting ->
+                                        refusal(team, topic, setting, values, followsReplicas(image, settings))
+                                                .stream())));
     }
 
-    private Optional<String> refusal(
-            ClusterImage image, TeamLimits team, String topic, String setting, Map<String, String> settings) {
-        ConfigValues values = effective.topicValues(image, settings);
+    /** @param hasMinInSyncDefault whether the topic's min.insync.replicas follows its replicas */
+    private static Optional<String> refusal(
+            TeamLimits team, String topic, String setting, ConfigValues values, boolean hasMinInSyncDefault) {
         boolean isRetention = setting.startsWith("retention.") || setting.startsWith(LOCAL + "retention.");
-        boolean followsReplicas = setting.equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG)
-                && !settings.containsKey(setting)
-                && effective.usesMinInSyncDefault(image);
+        boolean followsReplicas = setting.equals(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG) && hasMinInSyncDefault;
         List<String> policy = values.list(TopicConfig.CLEANUP_POLICY_CONFIG);
         if (setting.equals(TeamLimits.REPLICATION_FACTOR) || followsReplicas) {
             return Optional.empty();

@@ -183,9 +183,9 @@ class ApplyCommandsTest {
         assertThat(root.run(ExitCode.FAILED, "apply", file(team.formatted(2, 3))))
                 .contains(":2: topic l.a: The prefix 'l.' has the limit partitions=2", "Nothing was changed.");
 
-        assertThat(root.run("apply", file(team.formatted(3, 3))))
+        assertThat(root.run("apply --allow-removal=partitions", file(team.formatted(3, 3))))
                 .containsSubsequence("done    alter limits of l.: partitions=3 (was 2)", "done    alter topic l.a");
-        assertThat(root.run(ExitCode.FAILED, "apply", file(team.formatted(4, 5))))
+        assertThat(root.run(ExitCode.FAILED, "apply --allow-removal=partitions", file(team.formatted(4, 5))))
                 .containsSubsequence("done    alter limits", "failed  alter topic l.a", "has the limit partitions=4");
 
         String export = root.run("export");
@@ -300,9 +300,12 @@ class ApplyCommandsTest {
             assertThat(text.toString()).contains("has joined");
             eventually(() -> assertThat(root.run("connector list")).doesNotContain("Start a worker"));
             assertThat(root.run("apply", file(connector))).contains("done    create connector f.beats");
-            assertThat(root.run("apply", file(connector)))
-                    .contains("hide db.password", "Nothing to change, but")
+            assertThat(root.run("apply", file(connector))).isEqualTo(UNCHANGED);
+            String rotated = file(connector.replace("s3cr3t", "s3cr3t-2"));
+            assertThat(root.run("apply", rotated))
+                    .contains("done    alter connector f.beats: db.password")
                     .doesNotContain("s3cr3t");
+            assertThat(root.run("apply", rotated)).isEqualTo(UNCHANGED);
             String export = root.run("export");
             assertThat(export).contains("db.password: '[hidden]'").doesNotContain("s3cr3t");
             assertThat(root.run("apply", file(export))).isEqualTo(UNCHANGED);

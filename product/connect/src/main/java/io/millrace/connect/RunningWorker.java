@@ -26,6 +26,7 @@ import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.records.ClusterRegistry;
+import io.millrace.protocol.connector.ConnectorComparison;
 import io.millrace.protocol.connector.WorkerCall;
 import java.net.InetAddress;
 import java.net.URI;
@@ -41,6 +42,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
@@ -58,10 +60,12 @@ public final class RunningWorker implements AutoCloseable {
      *
      * @param tokenLogin gives the properties with which a client of the cluster logs in with an OAuth token
      * @param retriedPolls calls a listener on the thread of a source task whose poll will be repeated, until its result is closed
+     * @param logMask passes the text of the log through a function, until its result is closed
      */
     public record WorkerHost(
             Function<String, Map<String, String>> tokenLogin,
             Function<Consumer<Throwable>, AutoCloseable> retriedPolls,
+            Function<UnaryOperator<String>, AutoCloseable> logMask,
             LogLevels levels) {}
 
     /**
@@ -105,9 +109,16 @@ public final class RunningWorker implements AutoCloseable {
         server.initializeServer();
         URI url = server.advertisedUrl();
         String workerId = WorkerCalls.workerId(url);
+        var laterSecrets = new CompletableFuture<ConnectorSecrets>(); // they need the herder, which starts below
         Herder herder = new HerderAssembly(config, plugins, settings.hasDefaultTransactions(), host.levels())
-                .create(workerId, url, client);
+                .create(
+                        workerId,
+                        url,
+                        client,
+                        (written, resolved) -> laterSecrets.join().remember(written, resolved));
         var secrets = add(new ConnectorSecrets(herder, config));
+        laterSecrets.complete(secrets);
+        add(host.logMask().apply(secrets::scrubLog));
         var secretFilter = new SecretFilter(herder, secrets);
 
         add(calls);
@@ -119,6 +130,9 @@ public final class RunningWorker implements AutoCloseable {
                 herder, config, url, new GroupObservations(admin, config.groupId()), monitors, secrets, topics);
         var api = new LocalApi(herder, config, client, secretFilter);
         calls.serve(workerId, call -> {
+            if (call.path().equals(ConnectorComparison.PATH)) {
+                return ConnectorComparison.answer(call, secrets::compare);
+            }
             WorkerCall.Reply reply = api.answer(call);
             supervisor.round(); // the caller may list the connectors next
             return reply;

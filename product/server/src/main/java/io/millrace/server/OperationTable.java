@@ -24,6 +24,7 @@ import io.millrace.broker.api.share.SettleRecordsOperation;
 import io.millrace.broker.api.share.ShareCountsOperation;
 import io.millrace.broker.api.share.StartQueueOperation;
 import io.millrace.broker.connector.ChangeConnectorOperation;
+import io.millrace.broker.connector.CompareConnectorOperation;
 import io.millrace.broker.connector.ConnectorReports;
 import io.millrace.broker.connector.DescribeConnectorOffsetsOperation;
 import io.millrace.broker.connector.DescribeConnectorsOperation;
@@ -74,6 +75,7 @@ final class OperationTable {
         all.add(new DescribeConnectorsOperation(connectors));
         all.add(new ListConnectorClassesOperation(workers));
         all.add(new ValidateConnectorOperation(workers));
+        all.add(new CompareConnectorOperation(workers));
         all.add(new DescribeLoginOperation(log));
         all.add(new DescribeMovesOperation(log));
         all.add(new DescribeTeamsOperation(log, metadata.teams()::teams, teams));

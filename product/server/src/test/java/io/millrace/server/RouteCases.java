@@ -187,7 +187,7 @@ final class RouteCases {
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
                 AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds
                 DescribeLogin Report.dependencies
-                ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector
+                ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
                 CreateStandby DescribeStandby PromoteStandby DescribePrimary CountCopy ReadFinishedJobs TakeCut CutStep
                 Restore RestorePointStep FindObjects VerifyObjects VerifyLogs Report.balance Report.brokers Report.changes Report.clients
                 Report.damage Report.deleted Report.disks Report.files Report.lag Report.lost_objects Report.memory Report.pins Report.racks Report.repair

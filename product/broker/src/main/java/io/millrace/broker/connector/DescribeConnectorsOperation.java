@@ -53,7 +53,8 @@ public record DescribeConnectorsOperation(ConnectorReports reports) implements O
                 full.consumerGroup(),
                 full.lag(),
                 full.skipped(),
-                full.history());
+                full.history(),
+                List.of());
         return ConnectorList.Row.of(row.workers(), connector, row.verdict());
     }
 }

@@ -16,11 +16,12 @@ import picocli.CommandLine.IParameterPreprocessor;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The kinds of removals that {@code --allow-removal} names: the sections, and the settings of topics apart from their deletion. */
+/** The kinds of removals that {@code --allow-removal} names: the sections, and the settings and partitions of topics apart from their deletion. */
 record AllowedRemovals(Set<String> kinds) {
     private static final String TOPIC_CONFIGS = "topicConfigs";
+    private static final String PARTITIONS = "partitions";
     private static final List<String> KINDS = Stream.concat(
-                    Stream.of(Section.values()).map(Section::field), Stream.of(TOPIC_CONFIGS))
+                    Stream.of(Section.values()).map(Section::field), Stream.of(TOPIC_CONFIGS, PARTITIONS))
             .toList();
 
     /** @param values those of the option. Empty text, as from a variable that is not set, allows nothing */
@@ -55,9 +56,11 @@ record AllowedRemovals(Set<String> kinds) {
     }
 
     private static String kind(Change change) {
-        return change.request() instanceof ChangeRequest.ConfigureTopic
-                ? TOPIC_CONFIGS
-                : change.id().section().field();
+        return switch (change.request()) {
+            case ChangeRequest.ConfigureTopic _ -> TOPIC_CONFIGS;
+            case ChangeRequest.AddPartitions _ -> PARTITIONS;
+            default -> change.id().section().field();
+        };
     }
 
     /** Takes a value only after an equals sign, because a file can follow the plain option. */

@@ -64,7 +64,8 @@ public final class ApplyCommand extends ResultCommand {
             preprocessor = AllowedRemovals.AttachedValue.class,
             description = {
                 "Allow changes that remove data or access. After an equals sign, only those of some kinds: topics,",
-                "topicConfigs (such as a shorter retention), queues, acls, users, userGroups, quotas, limits, schemas, connectors."
+                "topicConfigs (such as a shorter retention), partitions (more of them move keys),",
+                "queues, acls, users, userGroups, quotas, limits, schemas, connectors."
             })
     List<String> allowRemoval = new ArrayList<>();
 

@@ -42,7 +42,7 @@ final class ApplyRun {
 
     /** Lists the changes, and returns the exit code. */
     int dryRun(AllowedRemovals allowed) {
-        Plan plan = planner.get();
+        Plan plan = planner.get().differences();
         List<String> problems = problems(plan, true);
         plan.changes().forEach(change -> report.change(change, ApplyReport.Status.PLANNED, ""));
         if (!problems.isEmpty()) {
@@ -135,7 +135,7 @@ final class ApplyRun {
         try {
             Plan rest = RequestRetries.call(CONFIRMATION_LIMIT, () -> {
                 differences.clear();
-                Plan plan = planner.get();
+                Plan plan = planner.get().differences();
                 plan.changes()
                         .forEach(change ->
                                 differences.add("The cluster still differs from the files: " + change.text()));

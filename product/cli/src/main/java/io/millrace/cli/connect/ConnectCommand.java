@@ -144,7 +144,10 @@ public final class ConnectCommand extends CliCommand {
                 new WorkerSettings(settings, plugins.directory(), Optional.ofNullable(secrets), insecure),
                 new QueryHost(SupervisedQuery.command(), queryOptions(), clientSettings(file)),
                 new RunningWorker.WorkerHost(
-                        SavedLoginCallbacks::settingsOfToken, RetriedPolls::follow, LogbackLevels.ofThisProcess()))) {
+                        SavedLoginCallbacks::settingsOfToken,
+                        RetriedPolls::follow,
+                        MaskedLog::install,
+                        LogbackLevels.ofThisProcess()))) {
             signal.onSignal(stop::countDown);
             out().println("Worker " + worker.id() + " has joined the group " + worker.group() + ". REST API: "
                     + settings.get("listeners"));

@@ -41,7 +41,7 @@ final class ModelCluster {
             Map.of("default.replication.factor", "3", "log.retention.hours", "168", "log.cleanup.policy", "delete"));
     final Map<Section, String> unsupported = new EnumMap<>(Section.class);
     final List<String> gaps = new ArrayList<>();
-    final Map<String, String> connectorProblems = new HashMap<>();
+    final ClusterTraits.Connectors connectors = ClusterTraits.Connectors.empty();
     ClusterTraits.Logins logins = ClusterTraits.Logins.UNKNOWN;
     int brokers = 3;
     boolean isOpen;
@@ -70,13 +70,13 @@ final class ModelCluster {
                 Set.of(),
                 Map.of(),
                 List.of("w"),
-                connectorProblems,
+                connectors,
                 logins);
         return new ActualState(resources, traits, gaps, List.of());
     }
 
     Plan plan(String yaml, boolean prune) {
-        return Plan.of(file(yaml), state(), prune);
+        return Plan.of(file(yaml), state(), prune).differences();
     }
 
     String export() {
@@ -144,6 +144,7 @@ final class ModelCluster {
             case ChangeRequest.PutConnector(String workers, var config) -> {
                 Map<String, String> shown = new TreeMap<>(config);
                 shown.replaceAll((key, value) -> SecretText.hide(key, value, false));
+                connectors.uncompared().put(name, "The model cannot compare them.");
                 resources.connectors().put(name, new ConnectorSpec(Optional.of(workers), shown));
             }
             case ChangeRequest.DeleteConnector _ -> resources.connectors().remove(name);

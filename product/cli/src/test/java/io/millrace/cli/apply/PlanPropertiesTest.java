@@ -113,7 +113,8 @@ class PlanPropertiesTest {
             String description = "seed " + seed + ":\n" + file;
 
             Plan first = cluster.plan(file, prune);
-            assertThat(first.problems()).as(description).isEmpty();
+            // The odd names test the quoting, and are refused as new ones. The plan still lists their changes.
+            assertThat(first.problems()).as(description).allMatch(text -> text.contains("invisible character"));
             first.changes().forEach(change -> seen.add(change.request().getClass()));
             assertThat(first.changes())
                     .as(description)
@@ -122,7 +123,7 @@ class PlanPropertiesTest {
             int done = random.nextInt(first.changes().size() + 1);
             first.changes().subList(0, done).forEach(cluster::make);
             Plan rest = cluster.plan(file, prune);
-            assertThat(rest.problems()).as(description).isEmpty();
+            assertThat(rest.problems()).as(description).allMatch(text -> text.contains("invisible character"));
             assertThat(rest.changes().stream().map(Change::request))
                     .as(description)
                     .containsExactlyInAnyOrderElementsOf(first.changes().stream()

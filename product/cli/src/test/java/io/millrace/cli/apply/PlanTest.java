@@ -9,6 +9,7 @@ import io.millrace.cli.apply.plan.Section;
 import io.millrace.formats.schema.SchemaReference;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -372,7 +373,7 @@ class PlanTest {
     void warnsOfAnUnchangedConnectorThatDoesNotWork() {
         String file = "connectors: {c: {config: {connector.class: %s}}}";
         ModelCluster cluster = ModelCluster.of(file.formatted("C"));
-        cluster.connectorProblems.put("c", "(failed): No trust store.");
+        cluster.connectors.problems().put("c", "(failed): No trust store.");
 
         assertThat(cluster.plan(file.formatted("C"), false).warnings())
                 .containsExactly(
@@ -389,5 +390,72 @@ class PlanTest {
                 .isEmpty();
         assertThat(cluster.plan("userGroups: {g: [a, b]}", false).problems())
                 .containsExactly("f.yaml:1: user group g: No groups.");
+    }
+
+    @Test
+    void writesSecretsThatCannotBeCompared() {
+        String file = "connectors: {c: {config: {connector.class: C, password: %s}}}";
+        ModelCluster cluster = ModelCluster.of(file.formatted("old"));
+
+        assertThat(texts(Plan.of(ModelCluster.file(file.formatted("new")), cluster.state(), false)
+                        .changes()))
+                .containsExactly("alter connector c: password");
+    }
+
+    @Test
+    void morePartitionsAreARemovalOfTheirOwnKind() {
+        Plan plan = ModelCluster.of("topics: {a: {partitions: 1}}").plan("topics: {a: {partitions: 2}}", false);
+
+        assertThat(AllowedRemovals.parse(List.of("topics")).refusal(plan))
+                .get()
+                .asString()
+                .contains("=partitions");
+        assertThat(AllowedRemovals.parse(List.of("partitions")).refusal(plan)).isEmpty();
+    }
+
+    @Test
+    void prunesATopicOfAConnectorOnlyWithThatConnector() {
+        ModelCluster cluster = ModelCluster.of(
+                "{topics: {a.cdc: , a.sums: , a.old: }, connectors: {a.c: {config: {connector.class: C}}}}");
+        cluster.connectors.topics().put("a.c", Set.of("a.cdc"));
+        String query = "sql-q: {config: {connector.class: Query, into: a.sums}}";
+
+        assertThat(texts(cluster.plan("{prefixes: a., topics: {}}", true).changes()))
+                .containsExactly("delete topic a.old", "delete topic a.sums");
+        assertThat(texts(cluster.plan("{prefixes: a., topics: {}, connectors: {" + query + "}}", true)
+                        .removals()))
+                .containsExactly("delete connector a.c", "delete topic a.cdc", "delete topic a.old");
+    }
+
+    @Test
+    void refusesNewNamesWithInvisibleCharacters() {
+        String acl = "acls: [{principal: \"%s\", topic: \"%s\", operations: read}]";
+        for (String file : List.of(
+                acl.formatted("User:ann\\_", "t"),
+                acl.formatted("User: ann", "t"),
+                acl.formatted("User:ann", "t\\u200B"),
+                "userGroups: {g: [\"a\\_b\"]}",
+                "quotas: [{user: \"ann \", produce: 1M}]",
+                "connectors: {\"\\uFEFFc\": {config: {connector.class: C}}}")) {
+            assertThat(new ModelCluster().plan(file, false).problems())
+                    .as(file)
+                    .singleElement()
+                    .asString()
+                    .contains("has the invisible character U+");
+        }
+        assertThat(new ModelCluster()
+                        .plan(acl.formatted("User:CN=Zoë Ann, O=Shop", "t"), false)
+                        .problems())
+                .isEmpty();
+    }
+
+    @Test
+    void refusesANewDenialThatMatchesNobody() {
+        String acl = "acls: [{principal: 'user:ann', topic: t, operations: read, access: deny}]";
+
+        assertThat(new ModelCluster().plan(acl, false).problems())
+                .singleElement()
+                .asString()
+                .contains("matches no client");
     }
 }

@@ -4,6 +4,8 @@ import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
+import io.millrace.protocol.connector.ConnectorComparison;
+import io.millrace.protocol.connector.SecretText;
 import io.millrace.system.UntrustedText;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +15,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.MatchResult;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigDef;
@@ -34,11 +35,21 @@ import org.slf4j.LoggerFactory;
 public final class ConnectorSecrets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectorSecrets.class);
     private static final Set<String> USUAL_PROVIDERS = Set.of("env", "file", "dir");
+    private static final Set<String> TEXT_TYPES = Set.of("STRING", "LIST", "PASSWORD");
+    private static final int HANDED_OUT_CHARS_MAX = 8 << 20;
+    private static final int ENTRY_CHARS = 100;
 
     private final Herder herder;
     private final Map<String, ConfigProvider> providers = new HashMap<>();
-    private final Cache<String, Set<String>> declared =
+    private final Cache<String, SecretMask.Declared> declared =
             CacheBuilder.newBuilder().maximumSize(1_000).build();
+
+    /** The secrets that plug-ins have got on this worker. A task that stops can still log those of its former configuration. */
+    private final Cache<String, Boolean> handedOut = CacheBuilder.newBuilder()
+            .concurrencyLevel(1)
+            .maximumWeight(HANDED_OUT_CHARS_MAX)
+            .<String, Boolean>weigher((secret, _) -> secret.length() + ENTRY_CHARS)
+            .build();
 
     public ConnectorSecrets(Herder herder, WorkerConfig config) {
         this.herder = herder;
@@ -60,43 +71,73 @@ public final class ConnectorSecrets implements AutoCloseable {
     }
 
     public SecretMask mask(Map<String, String> config) {
-        Set<String> keys =
-                declared.asMap().computeIfAbsent(config.getOrDefault("connector.class", ""), this::passwordKeys);
-        return new SecretMask(keys, Suppliers.memoize(() -> values(config, keys)));
+        SecretMask.Declared keys = declared(config);
+        return new SecretMask(keys, Suppliers.memoize(() -> SecretMask.valuesIn(config, resolved(config), keys)));
     }
 
-    private Set<String> passwordKeys(String connectorClass) {
+    /** Keeps the secrets of a configuration out of the log. Call it before a plug-in gets the configuration. */
+    public void remember(Map<String, String> written, Map<String, String> resolved) {
+        Map<String, String> config = Maps.filterValues(written, Objects::nonNull);
+        remember(SecretMask.valuesIn(config, Maps.filterValues(resolved, Objects::nonNull), declared(config)));
+    }
+
+    void remember(Set<String> secrets) {
+        secrets.forEach(secret -> handedOut.put(secret, true));
+    }
+
+    /** Hides the secrets of all connectors in a line of the log. It calls neither the herder nor a provider, which log themselves. */
+    public String scrubLog(String text) {
+        return SecretText.hideInMessage(
+                SecretMask.hideAll(text, handedOut.asMap().keySet()));
+    }
+
+    /** The keys whose values differ from those of a stored connector, or that it lacks. */
+    public ConnectorComparison compare(ConnectorComparison.Request request) {
+        Map<String, String> stored = configOf(herder.connectorInfo(request.name()));
+        SecretMask mask = mask(stored);
+        return new ConnectorComparison(request.config().entrySet().stream()
+                .filter(setting -> {
+                    String before = stored.get(setting.getKey());
+                    return before == null
+                            || !(before.equals(setting.getValue())
+                                    || mask.standsFor(setting.getKey(), setting.getValue(), before));
+                })
+                .map(Map.Entry::getKey)
+                .toList());
+    }
+
+    private SecretMask.Declared declared(Map<String, String> config) {
+        return declared.asMap()
+                .computeIfAbsent(config.getOrDefault("connector.class", ""), this::declaredByPlugin)
+                .withShownKeys(config);
+    }
+
+    private SecretMask.Declared declaredByPlugin(String connectorClass) {
+        Set<String> passwords = new HashSet<>();
+        Set<String> harmless = new HashSet<>();
         try {
-            return herder.connectorPluginConfig(connectorClass).stream()
-                    .filter(key -> key.type().equals(ConfigDef.Type.PASSWORD.name()))
-                    .map(ConfigKeyInfo::name)
-                    .collect(Collectors.toSet());
+            for (ConfigKeyInfo key : herder.connectorPluginConfig(connectorClass)) {
+                if (key.type().equals(ConfigDef.Type.PASSWORD.name())) {
+                    passwords.add(key.name());
+                } else if (!TEXT_TYPES.contains(key.type())) {
+                    harmless.add(key.name());
+                }
+            }
         } catch (ConnectException e) {
             LOG.debug(
                     "The names of keys decide what is secret, because this worker lacks the plug-in {}",
                     connectorClass,
                     e);
-            return Set.of();
         }
+        return new SecretMask.Declared(passwords, harmless);
     }
 
-    /** Whatever a provider gives is a secret. */
-    private Set<String> values(Map<String, String> config, Set<String> keys) {
-        Map<String, String> all = new HashMap<>(config);
-        Set<String> secretKeys = new HashSet<>(keys);
-        for (String reference : references(config).map(MatchResult::group).toList()) {
-            all.put(reference, reference);
-            secretKeys.add(reference);
-        }
+    private Map<String, String> resolved(Map<String, String> config) {
         try {
-            Map<String, String> resolved =
-                    new ConfigTransformer(providers).transform(all).data();
-            Set<String> values = SecretMask.valuesIn(resolved, secretKeys);
-            values.removeAll(secretKeys); // references without a value
-            return values;
+            return new ConfigTransformer(providers).transform(config).data();
         } catch (KafkaException e) {
             LOG.debug("A provider has failed, so the connector has not got its secrets either", e);
-            return SecretMask.valuesIn(config, keys);
+            return config;
         }
     }
 

@@ -64,6 +64,7 @@ public final class SecretFilter implements ContainerRequestFilter, ContainerResp
             }
         }
         check(submitted);
+        secrets.remember(secrets.mask(submitted).values().get()); // the plug-in validates them next
         request.setProperty(SUBMITTED, new Submitted(submitted));
         request.setEntityStream(new ByteArrayInputStream(JSON.writeValueAsBytes(body)));
     }

@@ -3,12 +3,14 @@ package io.millrace.connect.herder;
 import java.net.URI;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.connector.policy.ConnectorClientConfigOverridePolicy;
 import org.apache.kafka.connect.runtime.Herder;
 import org.apache.kafka.connect.runtime.Worker;
 import org.apache.kafka.connect.runtime.WorkerConfig;
+import org.apache.kafka.connect.runtime.WorkerConfigTransformer;
 import org.apache.kafka.connect.runtime.distributed.DistributedConfig;
 import org.apache.kafka.connect.runtime.rest.RestClient;
 import org.apache.kafka.connect.storage.Converter;
@@ -16,6 +18,7 @@ import org.apache.kafka.connect.storage.KafkaConfigBackingStore;
 import org.apache.kafka.connect.storage.KafkaOffsetBackingStore;
 import org.apache.kafka.connect.util.ConnectUtils;
 import org.apache.kafka.connect.util.SharedTopicAdmin;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Creates the herder of a distributed worker from the public constructors of Kafka Connect.
@@ -27,8 +30,13 @@ public record HerderAssembly(
     /**
      * @param url that the worker advertises
      * @param client for requests to other workers
+     * @param onResolved gets each stored configuration as it is written and with its references resolved, before a plug-in does
      */
-    public Herder create(String workerId, URI url, RestClient client) {
+    public Herder create(
+            String workerId,
+            URI url,
+            RestClient client,
+            BiConsumer<Map<String, String>, Map<String, String>> onResolved) {
         String clusterId = config.kafkaClusterId();
         String clientIdBase = ConnectUtils.clientIdBase(config);
         SharedTopicAdmin admin = admin(clusterId, clientIdBase);
@@ -44,7 +52,18 @@ public record HerderAssembly(
         Converter values = worker.getInternalValueConverter();
         var statuses = new StartFailureStore(values, admin, clientIdBase);
         statuses.configure(config);
-        var configs = new KafkaConfigBackingStore(values, config, worker.configTransformer(), admin, clientIdBase);
+        var transformer = new WorkerConfigTransformer(worker, Map.of()) {
+            @Override
+            public @Nullable Map<String, String> transform(
+                    @Nullable String connector, @Nullable Map<String, String> written) {
+                Map<String, String> resolved = worker.configTransformer().transform(connector, written);
+                if (written != null) {
+                    onResolved.accept(written, resolved);
+                }
+                return resolved;
+            }
+        };
+        var configs = new KafkaConfigBackingStore(values, config, transformer, admin, clientIdBase);
         var stores = new ExtendedHerder.Stores(statuses, configs, admin);
         return new ExtendedHerder(this, worker, stores, url.toString(), client, policy);
     }

@@ -217,7 +217,8 @@ public final class Supervisor implements AutoCloseable {
                 group,
                 progress.lag(),
                 skipped(name, tasks),
-                known.history().at(nowMs));
+                known.history().at(nowMs),
+                List.copyOf(herder.connectorActiveTopics(name).topics()));
     }
 
     /** Starts a new history for a new configuration. */

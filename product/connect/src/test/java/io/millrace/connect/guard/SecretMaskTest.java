@@ -10,7 +10,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SecretMaskTest {
     private static SecretMask mask(Map<String, String> config) {
-        return new SecretMask(Set.of("pin"), () -> SecretMask.valuesIn(config, Set.of("pin")));
+        var declared = new SecretMask.Declared(Set.of("pin"), Set.of("depth")).withShownKeys(config);
+        return new SecretMask(declared, () -> SecretMask.valuesIn(config, config, declared));
     }
 
     @ParameterizedTest
@@ -60,8 +61,9 @@ class SecretMaskTest {
             key.converter                     | Json                              | Json
             oauth.token.endpoint.url          | https://id:8443/a@b               | https://id:8443/a@b
             """)
-    void hidesSecretsButNoReferences(String key, String value, String shown) {
-        assertThat(mask(Map.of()).hide(key, value)).isEqualTo(shown);
+    void hidesRecognizedSecretsAlsoInKeysThatTheUserShows(String key, String value, String shown) {
+        assertThat(mask(Map.of(SecretMask.SHOWN_KEYS, key)).hide(key, value)).isEqualTo(shown);
+        assertThat(mask(Map.of()).standsFor(key, shown, value)).isTrue();
     }
 
     @ParameterizedTest
@@ -78,7 +80,11 @@ class SecretMaskTest {
             query                | /* nightly */ SELECT a FROM t WHERE reset_token=1
             filter               | status=1 AND token=7
             pipeline             | [{"$match":{"token":"ETH"}},{"$project":{"password":0}}]
-            http.url             | https://h/p?page_token=first
+            http.url             | https://h/api/v2/order-lines?limit=100
+            connection.url       | jdbc:postgresql://db:5432/Shop7?sslmode=require&ssl=true
+            transforms.r.type    | org.apache.kafka.connect.transforms.RegexRouter
+            depth                | 100000
+            anything.enabled     | true
             query.suffix         | AND token=3
             table.map            | authorization:auth_v1,orders:orders_v1
             renames              | access-token:tok,api_key:k
@@ -105,5 +111,31 @@ class SecretMaskTest {
         SecretMask mask = mask(Map.of("pin", "1234", "url", "x://ann:123456@db", "user", "anna"));
 
         assertThat(mask.scrub("anna has used 123456 and 1234")).isEqualTo("anna has used [hidden] and [hidden]");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            azure.sas.key | c2FzLWtleQ                              | [hidden]
+            ssl.key       | -----BEGIN PRIVATE KEY-----MIIE         | [hidden]
+            key.file      | -----BEGIN PRIVATE KEY-----MIIE         | [hidden]
+            http.headers  | X-Signature: abc                        | [hidden]
+            code          | 4711                                    | [hidden]
+            webhook.url   | https://h/services/T01/B02/x9Yz         | https://h/services/[hidden]/[hidden]/[hidden]
+            http.url      | https://h/run?code=abc&user=ann         | https://h/run?code=[hidden]&user=ann
+            http.url      | https://h/run?next=https://i/A1&n=1     | https://h/run?next=[hidden]&n=1
+            """)
+    void hidesWhatIsNotKnownToBeHarmless(String key, String value, String shown) {
+        assertThat(mask(Map.of()).hide(key, value)).isEqualTo(shown);
+        assertThat(mask(Map.of()).standsFor(key, shown, value)).isTrue();
+    }
+
+    @Test
+    void findsWhatProvidersHaveGivenAndTheLinesOfAKey() {
+        assertThat(SecretMask.valuesIn(
+                        Map.of("url", "x://${env:A}/${env:B}", "ssl.key", "${dir:d:k}", "topic", "all-orders"),
+                        Map.of("url", "x://first/second", "ssl.key", "line-one\nline-two\n", "topic", "all-orders"),
+                        new SecretMask.Declared(Set.of(), Set.of())))
+                .contains("first", "second", "line-one", "line-two")
+                .doesNotContain("all-orders");
     }
 }

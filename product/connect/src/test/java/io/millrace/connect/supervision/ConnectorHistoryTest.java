@@ -39,7 +39,8 @@ class ConnectorHistoryTest {
                         "g",
                         0,
                         ConnectorReport.Skipped.NONE,
-                        history.at(seconds * 1000)),
+                        history.at(seconds * 1000),
+                        List.of()),
                 reportAgeMs);
     }
 

@@ -41,7 +41,16 @@ class FlowMapTest {
     private Connector connector(String name, String type, String group, Map<String, String> config) {
         var part = new Part(0, "RUNNING", "worker", true, "");
         var connector = new Connector(
-                name, type, config, part, List.of(part), group, 0, Skipped.NONE, new History(0, 0, 0, 0, 0, "", ""));
+                name,
+                type,
+                config,
+                part,
+                List.of(part),
+                group,
+                0,
+                Skipped.NONE,
+                new History(0, 0, 0, 0, 0, "", ""),
+                List.of());
         graph.addConnector(ConnectorList.Row.of("workers", connector, new ConnectorVerdict("running", "", "")));
         return connector;
     }

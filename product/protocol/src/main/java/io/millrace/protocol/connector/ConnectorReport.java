@@ -28,6 +28,7 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
      * @param instance the part that divides the work into tasks
      * @param consumerGroup empty for a source
      * @param lag records that wait, or {@link #UNKNOWN}
+     * @param topics those whose records its tasks have read or written
      */
     public record Connector(
             String name,
@@ -38,7 +39,8 @@ public record ConnectorReport(String worker, List<Connector> connectors) {
             String consumerGroup,
             long lag,
             Skipped skipped,
-            History history) {
+            History history,
+            List<String> topics) {
         public Stream<Part> parts() {
             return Stream.concat(Stream.of(instance), tasks.stream());
         }

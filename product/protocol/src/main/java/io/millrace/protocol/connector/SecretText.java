@@ -1,6 +1,7 @@
 package io.millrace.protocol.connector;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.regex.MatchResult;
@@ -10,14 +11,14 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.config.types.Password;
 
 /**
- * Finds the secrets in the settings of a connector. Workers hide them, and {@code apply} predicts what the workers show. A reference such as
+ * Finds the secrets in the settings of a connector by their names and their form. A reference such as
  * <code>${env:NAME}</code> is no secret. Pure.
  */
 public final class SecretText {
     private static final Pattern SECRET_KEY = Pattern.compile(
             "(?i).*(password|passwd|passphrase|secret|token|credentials?|jaas.config|user.info"
                     + "|(api|access|account|private|secret|keystore|license).?key|authorization|[._](pwd|pass|key.pem))(.(json|value|base64|pem))?");
-    private static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
+    public static final Pattern REFERENCE = Pattern.compile("\\$\\{[^}:]+:[^}]*}");
 
     /** Replaces each character of a reference, so that the following patterns neither match inside one nor move. */
     private static final String BLANK = Character.toString(0xE000);
@@ -62,7 +63,12 @@ public final class SecretText {
     /** In SQL, {@code token='a'} compares a column. Only a string can have a URL or a connection string. */
     private static final Pattern IN_SQL_STRING = Pattern.compile("(?i)" + USER + "|\\b(?:password|pwd)=" + PARAMETER);
 
-    private record Span(int start, int end) {}
+    /** A part of a text. */
+    public record Span(int start, int end) {
+        public String in(String text) {
+            return text.substring(start, end);
+        }
+    }
 
     private SecretText() {}
 
@@ -122,7 +128,8 @@ public final class SecretText {
                         .matches();
     }
 
-    private static String blank(String text) {
+    /** Replaces the references by as many characters without a meaning. */
+    public static String blank(String text) {
         return REFERENCE
                 .matcher(text)
                 .replaceAll(reference -> BLANK.repeat(reference.group().length()));
@@ -155,10 +162,12 @@ public final class SecretText {
         return spans;
     }
 
-    private static String replace(String text, List<Span> secrets) {
+    /** Hides parts of a text, which must not overlap. */
+    public static String replace(String text, List<Span> secrets) {
         var shown = new StringBuilder();
         int copied = 0;
-        for (Span secret : secrets) {
+        for (Span secret :
+                secrets.stream().sorted(Comparator.comparingInt(Span::start)).toList()) {
             shown.append(text, copied, secret.start()).append(Password.HIDDEN);
             copied = secret.end();
         }

@@ -18,6 +18,7 @@ import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.connector.ConnectorComparison;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.operation.OperationType;
@@ -39,7 +40,10 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
@@ -54,7 +58,7 @@ public final class ClusterStateReader {
     private final Map<Section, String> unsupported = new EnumMap<>(Section.class);
     private final Set<String> inactiveGroups = new HashSet<>();
     private final List<String> workers = new ArrayList<>();
-    private final Map<String, String> connectorProblems = new HashMap<>();
+    private final ClusterTraits.Connectors connectors = ClusterTraits.Connectors.empty();
     private ClusterTraits.Logins logins = ClusterTraits.Logins.UNKNOWN;
 
     private ClusterStateReader(Admin admin, Resources wanted, Prefixes prefixes) {
@@ -109,6 +113,9 @@ public final class ClusterStateReader {
         if (needs(Section.CONNECTORS, wanted.connectors())) {
             orGap("the connectors", "Describe", this::readConnectors);
         }
+        if (prefixes.has(Section.TOPICS)) {
+            readTopicsOfConnectors();
+        }
         var topics = new TopicStateReader(admin, wanted, prefixes, found, gaps, new HashMap<>());
         boolean hidesQueues = !topics.readQueues();
         List<String> foreignTopics = topics.readTopics();
@@ -134,7 +141,7 @@ public final class ClusterStateReader {
                 inactiveGroups,
                 levels,
                 workers,
-                connectorProblems,
+                connectors,
                 logins);
         return new ActualState(found, traits, gaps, foreignTopics);
     }
@@ -259,11 +266,55 @@ public final class ClusterStateReader {
         } else {
             Map<String, String> config = new TreeMap<>(row.get().connector().config());
             config.remove("name");
+            compareHidden(row.get().workers(), name, config);
             found.connectors().put(name, new ConnectorSpec(Optional.of(row.get().workers()), config));
             ConnectorVerdict verdict = row.get().verdict();
             if (verdict.hasProblem()) {
-                connectorProblems.put(name, '(' + verdict.state() + "): " + verdict.problem() + ' ' + verdict.action());
+                connectors
+                        .problems()
+                        .put(name, '(' + verdict.state() + "): " + verdict.problem() + ' ' + verdict.action());
             }
+        }
+    }
+
+    /** Puts the values of the files in the place of the hidden ones that are the same. */
+    private void compareHidden(String group, String name, Map<String, String> shown) {
+        ConnectorSpec spec = wanted.connectors().get(name);
+        Map<String, String> asked = new TreeMap<>(spec == null ? Map.of() : spec.config());
+        asked.entrySet().removeIf(setting -> {
+            String old = shown.getOrDefault(setting.getKey(), "");
+            return !old.contains(Password.HIDDEN) || old.equals(setting.getValue());
+        });
+        if (asked.isEmpty()) {
+            return;
+        }
+        try {
+            ClusterAdmin.operations(admin)
+                    .call(ConnectorComparison.TYPE, new ConnectorComparison.Request(group, name, asked))
+                    .differing()
+                    .forEach(asked::remove);
+            shown.putAll(asked);
+        } catch (AuthorizationException e) {
+            connectors.uncompared().put(name, "Comparing them needs Alter on the cluster.");
+        } catch (UnsupportedVersionException | ResourceNotFoundException e) {
+            connectors.uncompared().put(name, "Brokers and workers of Millrace 1.2 cannot compare them.");
+        } catch (InvalidRequestException noWorker) {
+            connectors.uncompared().put(name, noWorker.getMessage() + '.');
+        }
+    }
+
+    private void readTopicsOfConnectors() {
+        List<ConnectorList.Row> rows;
+        try {
+            rows = ConnectorList.find(ClusterAdmin.operations(admin));
+        } catch (AuthorizationException asMemberOfATeam) {
+            return; // a team must be able to prune its own topics, and has no connectors
+        }
+        for (ConnectorList.Row row : rows) {
+            Set<String> used =
+                    connectors.topics().computeIfAbsent(row.connector().name(), _ -> new HashSet<>());
+            used.addAll(row.connector().topics());
+            used.addAll(new ConnectorSpec(Optional.empty(), row.connector().config()).topics());
         }
     }
 }

@@ -55,6 +55,10 @@ record AccessPlanner(PlanDraft draft) {
                         "",
                         removalByAdding(acl, guarded),
                         new ChangeRequest.AddAcl(acl));
+                Principals.warning(acl.entry().principal())
+                        .filter(_ -> denies(acl))
+                        .ifPresent(text ->
+                                draft.problem(ResourceId.of(acl), "It would not deny what it seems to. " + text));
             }
             if (principals.add(acl.entry().principal())) {
                 Principals.warning(acl.entry().principal(), this::whyInactive)

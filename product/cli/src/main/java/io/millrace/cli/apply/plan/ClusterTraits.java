@@ -4,10 +4,12 @@ import io.millrace.metadata.config.keys.BrokerClusterKeys;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.registry.state.CompatibilityLevel;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The properties of a cluster that decide which changes it allows, and what they do.
@@ -21,7 +23,6 @@ import java.util.Set;
  * @param inactiveGroups groups of users that match no client
  * @param defaultLevels the compatibility level that each subject of the files has without one of its own
  * @param workers the groups of Connect workers that run
- * @param connectorProblems the state and the problem of each connector that does not work
  * @param logins read only if the files have users, or can remove access
  */
 public record ClusterTraits(
@@ -34,8 +35,20 @@ public record ClusterTraits(
         Set<String> inactiveGroups,
         Map<String, CompatibilityLevel> defaultLevels,
         List<String> workers,
-        Map<String, String> connectorProblems,
+        Connectors connectors,
         Logins logins) {
+    /**
+     * @param problems the state and the problem of each connector that does not work
+     * @param uncompared the reason why the hidden values of a connector could not be compared with the files
+     * @param topics those that each connector uses, also one outside the prefixes. Read only for pruning topics
+     */
+    public record Connectors(
+            Map<String, String> problems, Map<String, String> uncompared, Map<String, Set<String>> topics) {
+        public static Connectors empty() {
+            return new Connectors(new HashMap<>(), new HashMap<>(), new TreeMap<>());
+        }
+    }
+
     /**
      * @param own the user with whose password the command has logged in
      * @param host the address that a broker sees of the command; {@link #ANY_HOST} if it does not tell

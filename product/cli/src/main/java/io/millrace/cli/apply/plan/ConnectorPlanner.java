@@ -40,19 +40,20 @@ record ConnectorPlanner(PlanDraft draft) {
         }
         Map<String, String> shown = present == null ? Map.of() : present.config();
         Map<String, String> comparable = new TreeMap<>(wanted.config());
+        String whyUncompared = draft.cluster.connectors().uncompared().get(id.name());
         List<String> uncompared = new ArrayList<>();
         new TreeMap<>(wanted.config()).forEach((key, value) -> {
             String old = shown.getOrDefault(key, "");
             if (value.equals(Password.HIDDEN) && SecretText.isSecretKey(key) && SecretText.hasReference(old)) {
                 comparable.put(key, old); // workers keep such a value, although they show it
+            } else if (whyUncompared != null && !value.equals(old) && mayHide(key, old, value)) {
+                comparable.put(key, old);
+                uncompared.add(key);
             } else if (value.contains(Password.HIDDEN) && !value.equals(old)) {
                 draft.problem(
                         id,
                         key + " contains " + Password.HIDDEN
-                                + ", which stands for a secret only in an unchanged value of an existing connector. Write a reference such as ${file:PATH:KEY}.");
-            } else if (!value.equals(old) && mayHide(key, old, value)) {
-                comparable.put(key, old);
-                uncompared.add(key);
+                                + ", which stands for a secret only in an unchanged value of an existing connector. Write the value, or a reference such as ${file:PATH:KEY}.");
             }
         });
         SettingDiff<String> diff = SettingDiff.of(shown, comparable);
@@ -64,27 +65,26 @@ record ConnectorPlanner(PlanDraft draft) {
                     present == null ? "" : String.join(", ", diff.keys()),
                     "",
                     new ChangeRequest.PutConnector(workers, wanted.config()));
-        } else {
-            warnOfUnchanged(id, uncompared);
+            return;
         }
-    }
-
-    private void warnOfUnchanged(ResourceId id, List<String> uncompared) {
-        String problem = draft.cluster.connectorProblems().get(id.name());
+        String problem = draft.cluster.connectors().problems().get(id.name());
         if (problem != null) {
             draft.warn(id, "It matches the file, but does not work " + problem);
         }
-        if (!uncompared.isEmpty()) {
-            draft.warn(
+        if (present != null && !uncompared.isEmpty()) {
+            String keys = String.join(", ", uncompared);
+            draft.addUncompared(
                     id,
-                    "The workers hide " + String.join(", ", uncompared)
-                            + ", so a new secret there is not applied. Write a reference such as ${file:PATH:KEY}, or use 'millrace connector create --replace'.");
+                    keys,
+                    "The workers hide " + keys + ", which may differ from the file. " + whyUncompared,
+                    new ChangeRequest.PutConnector(present.workers().orElseThrow(), wanted.config()));
         }
     }
 
-    /** Whether workers would show a value so. Only they know which keys a plug-in declares as passwords. */
+    /** Workers never hide a value that has only references. */
     private static boolean mayHide(String key, String shown, String value) {
-        return shown.equals(SecretText.hide(key, value, false)) || shown.equals(SecretText.hide(key, value, true));
+        return shown.contains(Password.HIDDEN)
+                && SecretText.hide(key, value, true).equals(Password.HIDDEN);
     }
 
     private String requireWorkers(ResourceId id, Optional<String> named) {

@@ -59,4 +59,10 @@ public record Plan(List<Change> changes, List<String> problems, List<String> war
     public List<Change> removals() {
         return changes.stream().filter(Change::removes).toList();
     }
+
+    /** The plan without the changes that may not be needed. Those are made in each run, and are no sign of a difference. */
+    public Plan differences() {
+        return new Plan(
+                changes.stream().filter(change -> !change.isUncompared()).toList(), problems, warnings);
+    }
 }

@@ -40,7 +40,16 @@ final class PlanDraft {
     }
 
     void add(Change.Action action, ResourceId id, String details, String removal, ChangeRequest request) {
+        if (action == Change.Action.CREATE || request instanceof ChangeRequest.AddMember) {
+            InvisibleCharacters.problem(id, request).ifPresent(text -> problem(id, text));
+        }
         changes.add(new Change(action, id, details, removal, request));
+    }
+
+    /** Writes a secret that cannot be compared, because the old one would otherwise stay in use. */
+    void addUncompared(ResourceId id, String details, String reason, ChangeRequest request) {
+        warn(id, reason);
+        changes.add(new Change(Change.Action.ALTER, id, details, "", request, true));
     }
 
     void problem(ResourceId id, String text) {

@@ -3,6 +3,8 @@ package io.millrace.cli.apply.plan;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.team.TeamLimits;
+import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.registry.state.CompatibilityLevel;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -90,5 +92,16 @@ public record Resources(
     public record SchemaVersion(int number, SchemaSource source) {}
 
     /** @param config without the name */
-    public record ConnectorSpec(Optional<String> workers, Map<String, String> config) {}
+    public record ConnectorSpec(Optional<String> workers, Map<String, String> config) {
+        /** The topics that the configuration names. */
+        public Set<String> topics() {
+            Stream<String> named = config.entrySet().stream()
+                    .filter(setting -> setting.getKey().matches("(.*\\.)?topics?(\\.name)?|into|dead\\.letters"))
+                    .flatMap(setting -> Stream.of(setting.getValue().split(",", -1)));
+            Stream<String> ofQuery = Stream.ofNullable(config.get(SubmittedQuery.GROUP))
+                    .filter(_ -> SubmittedQuery.isQuery(config))
+                    .map(group -> TeamLimits.DEAD_LETTERS + group);
+            return Stream.concat(named, ofQuery).map(String::strip).collect(Collectors.toSet());
+        }
+    }
 }

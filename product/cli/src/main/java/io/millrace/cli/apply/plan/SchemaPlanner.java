@@ -161,6 +161,7 @@ final class SchemaPlanner {
         try {
             var candidate =
                     new FileCompatibility.Named("version " + number, SchemaParser.parseNew(withImports(source)));
+            candidate.schema().ambiguity().ifPresent(reason -> draft.problem(id, reason));
             List<FileCompatibility.Named> earlier = new ArrayList<>();
             for (var old : versions.entrySet()) {
                 if (level != CompatibilityLevel.NONE

@@ -35,17 +35,38 @@ record TopicsPlanner(PlanDraft draft) {
             }
             create(id, wanted);
         });
+        Map<String, String> connectors = connectorsByTopic();
         for (String name : draft.surplus(Section.TOPICS, Resources::topics)) {
             if (!used.contains(name) && !ForeignTopics.contains(name)) {
-                prune(new ResourceId(Section.TOPICS, name));
+                prune(new ResourceId(Section.TOPICS, name), Optional.ofNullable(connectors.get(name)));
             }
         }
     }
 
-    private void prune(ResourceId id) {
+    /** One of the connectors and submitted queries that use a topic, of those that exist after the plan. */
+    private Map<String, String> connectorsByTopic() {
+        Map<String, String> users = new HashMap<>();
+        Set<String> pruned = Set.copyOf(draft.surplus(Section.CONNECTORS, Resources::connectors));
+        draft.cluster.connectors().topics().forEach((connector, topics) -> {
+            if (!pruned.contains(connector)) {
+                topics.forEach(topic -> users.put(topic, connector));
+            }
+        });
+        draft.wanted
+                .connectors()
+                .forEach((connector, spec) -> spec.topics().forEach(topic -> users.put(topic, connector)));
+        return users;
+    }
+
+    private void prune(ResourceId id, Optional<String> connector) {
         Map<String, String> config =
                 Objects.requireNonNull(draft.present.topics().get(id.name())).config();
-        if (draft.cluster.hidesQueues() && Boolean.parseBoolean(config.get(QueueSetup.ENABLE))) {
+        if (connector.isPresent()) {
+            draft.warn(
+                    id,
+                    "It stays, because the connector " + connector.get()
+                            + " uses it. Add it to 'topics', or run 'millrace topic delete " + id.name() + "'.");
+        } else if (draft.cluster.hidesQueues() && Boolean.parseBoolean(config.get(QueueSetup.ENABLE))) {
             draft.warn(
                     id,
                     "It stays, because it may have the dead letters of a queue that you cannot see. To prune it, you need"
@@ -83,9 +104,8 @@ record TopicsPlanner(PlanDraft draft) {
                     Change.Action.ALTER,
                     id,
                     "partitions=" + wanted.partitions() + " (was " + present.partitions() + ')',
-                    "",
+                    "the order between the old and the new records of each key",
                     new ChangeRequest.AddPartitions(wanted.partitions()));
-            draft.warn(id, "With more partitions, new records of a key can go to another partition than its old ones.");
         } else if (wanted.partitions() != Resources.UNSET && wanted.partitions() < present.partitions()) {
             draft.problem(
                     id,

@@ -35,7 +35,13 @@ record UserPlanner(PlanDraft draft) {
 
     private void change(ResourceId id, Password password) {
         Optional<String> uncompared = draft.cluster.logins().uncompared();
-        if (uncompared.isPresent()) {
+        if (uncompared.isPresent() && !isOwn(id)) {
+            draft.addUncompared(
+                    id,
+                    "password",
+                    "Its password may differ from that of the file. " + uncompared.get(),
+                    new ChangeRequest.SetPassword(password));
+        } else if (uncompared.isPresent()) {
             draft.warn(id, "Its password stays, and may differ from that of the file. " + uncompared.get());
         } else if (isOwn(id)) {
             draft.problem(

@@ -91,7 +91,7 @@ class FileSchemaTest {
                 Set.of(),
                 Map.of(),
                 List.of(),
-                Map.of(),
+                ClusterTraits.Connectors.empty(),
                 ClusterTraits.Logins.UNKNOWN);
 
         validate(schema, example);

@@ -1,0 +1,100 @@
+package io.millrace.connect.guard;
+
+import com.google.common.base.Splitter;
+import io.millrace.protocol.connector.SecretText;
+import io.millrace.protocol.connector.SubmittedQuery;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Lists the settings of connectors, and the parts of their URLs, that are known to hold no secret. All others are hidden. Pure. */
+final class HarmlessSettings {
+    /** The last word of a key says what its value is. Words such as key, value, id, headers and options can stand for a secret. */
+    private static final Set<String> LAST_WORDS = words("""
+            class classes type types converter transforms predicates predicate plugin version partitioner extractor serializer deserializer
+            name names alias prefix suffix namespace topic topics group groups queue exchange channel subject partition partitions
+            host hosts hostname port servers nodes region zone bucket project dataset container warehouse role user username principal
+            url urls uri uris endpoint database databases db dbname catalog keyspace schema schemas table tables collection collections index
+            column columns field fields list include exclude whitelist blacklist renames map mapping spec regex pattern replacement
+            file filename dir directory location query sql where condition filter pipeline
+            mode sslmode format strategy policy protocol mechanism method algorithm behavior behaviour handling tolerance level precision
+            codec compression encoding charset delimiter delim separator locale timezone unit reset acks support boundary action operations
+            ms millis sec secs seconds minutes hours days timeout interval delay backoff bytes size length count max min limit
+            retries attempts rows records threads factor
+            """);
+
+    private static final Set<String> PARAMETERS = words("""
+            user username database databasename db schema currentschema warehouse role authsource replicaset appname applicationname
+            sslmode servertimezone characterencoding w readpreference connecttimeout sockettimeout
+            """);
+
+    /** These keys end with a name that the user has chosen. */
+    private static final Pattern WITH_OWN_NAMES = Pattern.compile(
+            "snapshot\\.select\\.statement\\.overrides.*|topic\\.creation\\..*|database\\.server\\.id|(.*\\.)?(group|client)\\.id");
+
+    private static final int URL_CHARS_MAX = 10_000;
+    private static final Pattern WORD_END = Pattern.compile("[._-]|(?<=[a-z])(?=[A-Z])");
+    private static final Pattern URL_START = Pattern.compile("(?i)\\s*(?:jdbc:|[a-z][\\w+.-]*://)");
+    private static final Pattern PARAMETER = Pattern.compile("[?&;]([^=?&;]++)=([^&;]++)");
+    private static final Pattern HTTP_PATH = Pattern.compile("(?i)https?://[^/?#\\s,]++(/[^?&;#\\s,]*+)");
+    private static final Pattern SEGMENT = Pattern.compile("[^/]++");
+
+    /** A word or a version. The token of a webhook has digits or capitals, or is longer. */
+    private static final Pattern PLAIN_SEGMENT =
+            Pattern.compile("_?[a-z]{1,15}(?:[._-][a-z]{1,15}){0,3}|v?\\d{1,3}(?:\\.\\d)?");
+
+    private HarmlessSettings() {}
+
+    private static Set<String> words(String text) {
+        return Set.copyOf(Splitter.onPattern("\\s+").omitEmptyStrings().splitToList(text));
+    }
+
+    /** A value with a reference is harmless, because its author keeps the secret elsewhere. */
+    static boolean contains(String key, String value) {
+        return isPlain(value)
+                || SecretText.hasReference(value)
+                || SubmittedQuery.OPTIONS.contains(key)
+                || WITH_OWN_NAMES.matcher(key).matches()
+                || LAST_WORDS.contains(
+                        Splitter.on(WORD_END).splitToList(key).getLast().toLowerCase(Locale.ROOT));
+    }
+
+    /** Three digits are too few for a PIN. */
+    private static boolean isPlain(String value) {
+        return value.matches("(?i)|true|false|-?\\d{1,3}");
+    }
+
+    /** The segments of an HTTP path and the values of parameters that are not known to be harmless. None if the value is no URL. */
+    static List<SecretText.Span> unknownPartsOfUrl(String value) {
+        List<SecretText.Span> parts = new ArrayList<>();
+        if (!URL_START.matcher(value).lookingAt()) {
+            return parts;
+        }
+        if (value.length() > URL_CHARS_MAX) {
+            return List.of(new SecretText.Span(0, value.length()));
+        }
+        String blanked = SecretText.blank(value);
+        for (MatchResult path : HTTP_PATH.matcher(blanked).results().toList()) {
+            Matcher segments = SEGMENT.matcher(blanked).region(path.start(1), path.end(1));
+            segments.results()
+                    .filter(segment -> !PLAIN_SEGMENT.matcher(segment.group()).matches())
+                    .forEach(segment -> parts.add(new SecretText.Span(segment.start(), segment.end())));
+        }
+        PARAMETER
+                .matcher(blanked)
+                .results()
+                .filter(found ->
+                        !PARAMETERS.contains(found.group(1).toLowerCase(Locale.ROOT)) && !isPlain(found.group(2)))
+                .forEach(found -> parts.add(new SecretText.Span(found.start(2), found.end(2))));
+        // A parameter can have a URL as its value.
+        List<SecretText.Span> all = List.copyOf(parts);
+        parts.removeIf(
+                part -> all.stream().anyMatch(outer -> outer.start() < part.start() && part.start() < outer.end()));
+        parts.removeIf(part -> part.in(value).contains(SecretMask.HIDDEN) || SecretText.hasReference(part.in(value)));
+        return parts;
+    }
+}

@@ -1,5 +1,7 @@
 package io.millrace.rest.produce;
 
+import io.millrace.rest.RestSources;
+import io.millrace.broker.api.transactions.ProducerIds;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
@@ -26,6 +28,11 @@ import org.apache.kafka.common.resource.ResourceType;
 /** Serves a request with records: checks the permission, receives and decodes the body, and answers when all records are durable. Safe for any thread. */
 public final class RecordIntake {
     private final Map<ScheduledExecutorService, SharedBatches> batches = new ConcurrentHashMap<>();
+    private final ProducerIds producerIds;
+
+    public RecordIntake(RestSources sources) {
+        this.producerIds = new ProducerIds(sources.broker().id(), sources.metadata());
+    }
 
     /** The format of one request and its response. */
     public interface BodyFormat {
@@ -107,7 +114,7 @@ public final class RecordIntake {
         }
         SharedBatches shared = batches.computeIfAbsent(
                 call.http().eventLoop(),
-                loop -> new SharedBatches(loop, call.sources().metadata()::image));
+                loop -> new SharedBatches(loop, call.sources().metadata()::image, producerIds::next));
         return call.http().onEventLoop(new TargetTopic(call, name).find()).thenCompose(topic -> {
             var write = new RequestWrite(
                     call.requests(),

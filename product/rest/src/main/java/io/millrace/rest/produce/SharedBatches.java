@@ -1,5 +1,8 @@
 package io.millrace.rest.produce;
 
+import io.millrace.rest.produce.ProducerSlots.Sequence;
+import io.millrace.rest.produce.ProducerSlots.Partition;
+import io.millrace.rest.produce.ProducerSlots.Lease;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.metadata.ClusterImage;
@@ -40,8 +43,9 @@ import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 
 /**
- * Joins the records of concurrent requests of one user into batches, sends them to the leaders, and retries while a leader moves. Records
- * wait for no timer: only for the end of the event loop's round, or for an earlier batch of their partition. Owned by one event loop.
+ * Joins the records of concurrent requests of one user into batches, sends them to the leaders, and retries while a leader moves. A retry
+ * has the same records and sequence, so that a leader stores them once. Records wait for no timer: only for the end of the event loop's round,
+ * or for an earlier batch of their partition. Owned by one event loop.
  */
 final class SharedBatches {
     private static final int IN_FLIGHT_MAX = 2;
@@ -50,6 +54,7 @@ final class SharedBatches {
 
     private final ScheduledExecutorService eventLoop;
     private final Supplier<ClusterImage> image;
+    private final ProducerSlots slots;
     private final Map<Target, PartitionQueue> queues = new HashMap<>();
     private Set<PartitionQueue> ready = new LinkedHashSet<>();
     private long cohorts;
@@ -57,30 +62,37 @@ final class SharedBatches {
     /** @param id of a partition, or of a leader */
     private record Target(ForwardedUser user, Uuid topic, int id) {}
 
-    private record Batch(PartitionQueue queue, List<Part> parts, int bytes) {
+    /** @param isInDoubt whether a leader may have stored an earlier attempt */
+    private record Batch(PartitionQueue queue, List<Part> parts, int bytes, Lease lease, boolean isInDoubt) {
         int bytesWithHeader() {
             return DefaultRecordBatch.RECORD_BATCH_OVERHEAD + bytes;
         }
 
-        void doubt() {
+        Batch inDoubt() {
             parts.forEach(part -> part.request().doubt());
+            return new Batch(queue, parts, bytes, lease, true);
         }
 
         RequestWrite first() {
             return parts.getFirst().request();
         }
+
+        boolean isExpired() {
+            return parts.stream().anyMatch(part -> part.request().isExpired());
+        }
     }
 
-    private static final class PartitionQueue {
+    private final class PartitionQueue {
         private final Target target;
         private final Queue<Part> waiting = new ArrayDeque<>();
+        private final Runnable wake = () -> schedule(this);
         private int inFlight;
 
         PartitionQueue(Target target) {
             this.target = target;
         }
 
-        Batch take() {
+        Batch take(Lease lease) {
             Part first = waiting.element();
             List<Part> parts = new ArrayList<>();
             int bytes = 0;
@@ -91,13 +103,17 @@ final class SharedBatches {
                     && waiting.element().cohort == first.cohort
                     && bytes + waiting.element().nextBytes <= first.request().batchBytesMax);
             inFlight++;
-            return new Batch(this, parts, bytes);
+            return new Batch(this, parts, bytes, lease, false);
         }
     }
 
-    SharedBatches(ScheduledExecutorService eventLoop, Supplier<ClusterImage> image) {
+    SharedBatches(
+            ScheduledExecutorService eventLoop,
+            Supplier<ClusterImage> image,
+            Supplier<CompletableFuture<Long>> producerIds) {
         this.eventLoop = eventLoop;
         this.image = image;
+        this.slots = new ProducerSlots(producerIds, eventLoop);
     }
 
     void add(Part part) {
@@ -117,11 +133,22 @@ final class SharedBatches {
     private void flush() {
         Set<PartitionQueue> flushed = ready;
         ready = new LinkedHashSet<>();
-        Map<Target, List<Batch>> byLeader = new HashMap<>();
+        List<Batch> batches = new ArrayList<>();
         for (PartitionQueue queue : flushed) {
-            Target partition = queue.target;
-            Batch batch = queue.take();
-            schedule(queue);
+            Lease lease = slots.lease(new Partition(queue.target.topic(), queue.target.id()), queue.wake);
+            if (lease != null) {
+                batches.add(queue.take(lease));
+                schedule(queue);
+            }
+        }
+        sendToLeaders(batches);
+    }
+
+    /** @param all at most one of each queue */
+    private void sendToLeaders(List<Batch> all) {
+        Map<Target, List<Batch>> byLeader = new HashMap<>();
+        for (Batch batch : all) {
+            Target partition = batch.queue().target;
             RequestWrite request = batch.first();
             TopicImage topic = image.get().topics().get(request.topic.name());
             if (topic == null || !topic.id().equals(partition.topic())) {
@@ -195,6 +222,8 @@ final class SharedBatches {
             start += batch.bytesWithHeader();
             try (MemoryRecordsBuilder builder =
                     MemoryRecords.builder(buffer, Compression.NONE, TimestampType.CREATE_TIME, 0)) {
+                Sequence sequence = batch.lease().sequence();
+                builder.setProducerState(sequence.producerId(), sequence.epoch(), sequence.first(), false);
                 batch.parts().forEach(part -> part.next.forEach(entry -> builder.append(entry.content)));
                 byPartition.put(batch.queue().target.id(), builder.build());
             }
@@ -207,21 +236,24 @@ final class SharedBatches {
         String message = Objects.requireNonNullElse(result.errorMessage(), error.message());
         if (error == Errors.NONE) {
             long[] offset = {result.baseOffset()};
-            end(batch, part -> {
+            slots.release(
+                    batch.lease(),
+                    batch.parts().stream().mapToInt(part -> part.next.size()).sum());
+            leave(batch, part -> {
                 long first = offset[0];
                 offset[0] += part.next.size();
                 if (part.acknowledge(first, result.logAppendTimeMs())) {
                     add(part);
                 }
             });
+        } else if (error == Errors.OUT_OF_ORDER_SEQUENCE_NUMBER) { // the log has lost earlier batches
+            slots.discard(batch.lease());
+            leave(batch, part -> addAgain(batch, part, message));
+        } else if (error == Errors.INVALID_PRODUCER_EPOCH) {
+            slots.discardWithId(batch.lease());
+            leave(batch, part -> addAgain(batch, part, message));
         } else if (!result.recordErrors().isEmpty()) {
             rejectInvalid(batch, result.recordErrors());
-        } else if (error == Errors.REQUEST_TIMED_OUT || error == Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND) {
-            batch.doubt();
-            end(
-                    batch,
-                    part -> part.fail(
-                            unavailable(part, message))); // the leader has the batch, so a retry would repeat it
         } else if (error == Errors.POLICY_VIOLATION) {
             failed(batch, RestException.limited(message));
         } else {
@@ -230,13 +262,12 @@ final class SharedBatches {
     }
 
     private void failed(Batch batch, RestException failure) {
-        if (failure.status() >= 500) {
-            batch.doubt();
-        }
         if (failure.status() == 503) {
-            retry(batch, failure.getMessage());
+            retry(batch.inDoubt(), failure.getMessage());
+        } else if (failure.status() >= 500) {
+            end(batch.inDoubt(), part -> part.fail(failure));
         } else if (batch.parts().size() > 1 && (failure.status() == 413 || failure.status() == 422)) {
-            end(batch, part -> addToCohort(part, ++cohorts));
+            end(batch, part -> addToCohort(batch, part, ++cohorts));
         } else {
             end(batch, part -> part.fail(failure));
         }
@@ -253,7 +284,7 @@ final class SharedBatches {
             nextIndex[0] += part.next.size();
             var error = byIndex.ceilingEntry(first);
             if (error == null || error.getKey() >= nextIndex[0]) {
-                addToCohort(part, cohort);
+                addToCohort(batch, part, cohort);
             } else {
                 part.fail(new RestException(
                         422,
@@ -263,20 +294,37 @@ final class SharedBatches {
         });
     }
 
-    private void addToCohort(Part part, long cohort) {
+    private void addToCohort(Batch batch, Part part, long cohort) {
         part.cohort = cohort;
-        add(part);
+        if (batch.isInDoubt()) {
+            part.fail(unavailable(part, "The leader has refused a retry of their batch."));
+        } else {
+            add(part);
+        }
+    }
+
+    /** A part of a batch in doubt cannot go into another batch, because no leader would recognise that as a retry. */
+    private void addAgain(Batch batch, Part part, String reason) {
+        if (!batch.isInDoubt() && part.request().mayRetry()) {
+            add(part);
+        } else {
+            part.fail(unavailable(part, reason));
+        }
     }
 
     private void retry(Batch batch, String reason) {
         var _ = eventLoop.schedule(
-                () -> end(batch, part -> {
-                    if (part.request().mayRetry()) {
-                        add(part);
+                () -> {
+                    if (batch.isInDoubt()
+                            && batch.lease().isIdempotent()
+                            && !batch.isExpired()
+                            && batch.parts().stream()
+                                    .anyMatch(part -> part.request().mayRetry())) {
+                        sendToLeaders(List.of(batch));
                     } else {
-                        part.fail(unavailable(part, reason));
+                        end(batch, part -> addAgain(batch, part, reason));
                     }
-                }),
+                },
                 RETRY_MS,
                 TimeUnit.MILLISECONDS);
     }
@@ -288,8 +336,18 @@ final class SharedBatches {
                         + " has not acknowledged the records. Sending them again can duplicate them. Cause: " + reason);
     }
 
-    /** Frees the place of a batch, after each of its parts has ended or is queued again. */
+    /** Ends a batch that no leader has acknowledged. */
     private void end(Batch batch, Consumer<Part> next) {
+        if (batch.isInDoubt()) {
+            slots.discard(batch.lease());
+        } else {
+            slots.release(batch.lease(), 0);
+        }
+        leave(batch, next);
+    }
+
+    /** Frees the place of a batch in its queue, after each of its parts has ended or is queued again. */
+    private void leave(Batch batch, Consumer<Part> next) {
         batch.parts().forEach(next);
         PartitionQueue queue = batch.queue();
         if (--queue.inFlight == 0 && queue.waiting.isEmpty()) {

@@ -56,7 +56,7 @@ public final class RouteTable {
     /** Each route below {@code /v1} needs an entry in {@code openapi.json}. */
     public synchronized List<RestRoute> routes() {
         if (routes.isEmpty()) {
-            var intake = new RecordIntake();
+            var intake = new RecordIntake(sources);
             var schemas = new SchemaEncoders();
             routes.addAll(SendRequest.routes(intake, schemas));
             routes.add(OtlpLogsRequest.route(intake));

@@ -248,7 +248,7 @@ class HttpFailoverIT {
 
     private void verify(List<ConsumerRecord<String, String>> log, Browser browser, QueueWorkers workers)
             throws IOException {
-        assertThat(log.stream().map(ConsumerRecord::value)).containsAll(confirmed);
+        assertThat(log.stream().map(ConsumerRecord::value)).containsAll(confirmed).doesNotHaveDuplicates();
         assertThat(workers.done())
                 .as("the jobs of each key")
                 .isEqualTo(log.stream()

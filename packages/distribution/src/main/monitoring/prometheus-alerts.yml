@@ -155,10 +155,10 @@ groups:
           summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}Queue {{ $labels.group }} has given up jobs, whose letters are in {{ $labels.topic }}"
           description: "Read the letters and repair the cause. `millrace queue redrive` gives them back, and `millrace topic purge` discards them."
       - alert: MillraceDeadLettersDropped
-        expr: increase(millrace_share_group_dead_letters_total{result="dropped"}[1h]) > 0
+        expr: increase(millrace_share_group_dead_letters_total{result=~"dropped|refused"}[1h]) > 0
         labels: {severity: critical}
         annotations:
-          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}{{ $labels.instance }} has dropped jobs that belong in a dead-letter topic"
+          summary: "{{ with or $labels.cluster_name $labels.namespace }}{{ . }}: {{ end }}{{ $labels.instance }} cannot write the dead letters of a queue"
           description: "`millrace doctor` names the queue and the cause. The log of the broker has the offsets."
       - alert: MillraceJobsDeleted
         expr: increase(millrace_share_group_deleted_records_total[1h]) > 0

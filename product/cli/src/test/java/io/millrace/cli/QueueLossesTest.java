@@ -194,6 +194,22 @@ class QueueLossesTest {
     }
 
     @Test
+    void jobStaysUnfinishedUntilItsDeadLetterTopicIsBack() {
+        commands.run("topic create kept -c max.message.bytes=3000000");
+        commands.run("queue create kept --topic kept");
+        commands.run("topic delete dlq.kept --yes");
+        send("kept", 2);
+        settle("kept", "kept", "reject", 1);
+        settle("kept", "kept", "accept", 1);
+        assertThat(commands.run("group describe kept")).contains("New ones wait. It does not exist");
+
+        commands.run("queue create kept --topic kept");
+
+        awaitLetters("kept", 1);
+        assertThat(commands.run("config list --topic dlq.kept")).contains("3000000");
+    }
+
+    @Test
     void lettersStayAsLongAsTheirJobs() {
         commands.run("topic create lasting -c retention.ms=900000000");
 
@@ -219,14 +235,14 @@ class QueueLossesTest {
                         "unfinished jobs of group lossy when a later record has their key",
                         "unfinished jobs of group lossy when a partition exceeds 5000000 bytes",
                         "dead letters of group lossy when a partition exceeds 7000000 bytes",
-                        "Group lossy drops the jobs that it gives up",
+                        "group lossy gives up stay unfinished",
                         "errors.deadletterqueue.group.enable=true");
         commands.run("topic delete dlq.lossy --yes");
         commands.run("topic alter lossy --partitions 2");
         post("topics/lossy/records?key=k&partition=1", "a");
         InProcessCommands.eventually(() -> assertThat(commands.run(ExitCode.FAILED, "doctor"))
-                .contains("Group lossy drops", "It does not exist", "lossy-1 of group lossy"));
-        assertThat(commands.run("group describe lossy")).contains("New ones are dropped");
+                .contains("group lossy gives up stay unfinished", "It does not exist", "lossy-1 of group lossy"));
+        assertThat(commands.run("group describe lossy")).contains("New ones wait");
 
         commands.run("config set --group lossy share.auto.offset.reset=latest " + LETTER_TOPIC + '=');
         assertThat(commands.run(ExitCode.FAILED, doctor))
@@ -270,6 +286,7 @@ class QueueLossesTest {
     void receiveWaitsForJobsInTieredStorage() {
         commands.run(
                 "topic create cold -c remote.storage.enable=true -c segment.bytes=1048576 -c local.retention.bytes=1");
+        commands.run("queue create cold");
         for (int i = 0; i < 3; i++) {
             post("topics/cold/records", "x".repeat(600_000));
         }

@@ -87,9 +87,44 @@ class HttpQueueTest {
                 .get();
     }
 
+    private static void create(String queue, int partitions) throws Exception {
+        api.create(queue, partitions);
+        configure(queue, "errors.deadletterqueue.topic.name", "");
+    }
+
+    @Test
+    void refusesAGroupThatIsNoQueueBeforeItUsesAnAttempt() throws Exception {
+        api.create("plain", 1);
+        api.send("plain", 0, "a");
+        assertThat(api.call(409, receiving("plain", "")).get("error").asText())
+                .endsWith("millrace queue create plain --topic plain");
+
+        configure("plain", "errors.deadletterqueue.topic.name", "dlq.plain");
+
+        assertThat(receive("plain", "wait=50s").at("/records/0/attempt").asInt()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"unset, committed", "read_uncommitted, aborted"})
+    void getsAbortedJobsOnlyIfTheGroupAsksForThem(String level, String first) throws Exception {
+        create(level, 1);
+        if (!level.equals("unset")) {
+            configure(level, "share.isolation.level", level);
+        }
+        try (KafkaProducer<String, String> producer = api.producer(Map.of("transactional.id", level))) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>(level, "aborted")).get();
+            producer.abortTransaction();
+        }
+        api.send(level, 0, "committed");
+
+        assertThat(valuesOf(receive(level, "wait=50s"))).containsExactly(first);
+    }
+
     @Test
     void newQueueStartsAtTheOldestJobAndHasAMember() throws Exception {
-        api.create("new", 2);
+        create("new", 2);
         api.send("new", 1, "a", "b", "c");
         JsonNode job = receive("new", "wait=50s");
         assertThat(valuesOf(job)).containsExactly("a");
@@ -102,7 +137,7 @@ class HttpQueueTest {
 
     @Test
     void receiptIsValidForOneDeliveryOnly() throws Exception {
-        api.create("once", 1);
+        create("once", 1);
         api.send("once", 0, "a", "b");
         JsonNode first = receive("once", "");
         api.call(409, settling("other", "accept", first));
@@ -129,7 +164,7 @@ class HttpQueueTest {
 
     @Test
     void longPollGetsAJobWhoseLockExpires() throws Exception {
-        api.create("expiry", 1);
+        create("expiry", 1);
         configure("expiry", "share.record.lock.duration.ms", "1000");
         api.send("expiry", 0, "a");
         JsonNode first = receive("expiry", "");
@@ -139,7 +174,7 @@ class HttpQueueTest {
 
     @Test
     void needsPermissionsOnGroupAndTopic() throws Exception {
-        api.create("acl", 1);
+        create("acl", 1);
         api.send("acl", 0, "a");
         api.addUser("bob");
         JsonNode job = receive("acl", "");
@@ -154,7 +189,7 @@ class HttpQueueTest {
 
     @Test
     void jobsThatReachNoWorkerUseNoAttempt() throws Exception {
-        api.create("unsent", 1);
+        create("unsent", 1);
         configure("unsent", "share.retry.backoff.ms", "60000");
         Exchange gone = api.open("ann", receiving("unsent", "wait=50s"), "{}");
         receive("unsent", "wait=200ms");
@@ -285,7 +320,7 @@ class HttpQueueTest {
 
     @Test
     void workerWaitsForItsQuota() throws Exception {
-        api.create("quota", 1);
+        create("quota", 1);
         api.send("quota", 0, "a".repeat(200_000));
         api.send("quota", 0, "b");
         api.addUser("slow");
@@ -315,7 +350,7 @@ class HttpQueueTest {
     }
 
     private static void createWithDeadLetters(String queue, int partitions, int attempts) throws Exception {
-        api.create(queue, partitions);
+        create(queue, partitions);
         var letters = new NewTopic("dlq." + queue, 1, (short) 1)
                 .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
         api.admin.createTopics(List.of(letters)).all().get();
@@ -339,6 +374,7 @@ class HttpQueueTest {
 
     @Test
     void finishesOffsetsThatCompactionHasRemoved() throws Exception {
+        configure("compact", "errors.deadletterqueue.topic.name", "");
         api.admin
                 .createTopics(List.of(new NewTopic("compact", 1, (short) 1)
                         .configs(Map.of(
@@ -375,7 +411,7 @@ class HttpQueueTest {
 
     @Test
     void javaWorkerKeepsAllPartitionsBesideHttpWorkers() throws Exception {
-        api.create("both", 2);
+        create("both", 2);
         receive("both", "");
         api.send("both", 0, "a");
         api.send("both", 1, "b");
@@ -400,7 +436,7 @@ class HttpQueueTest {
 
     @Test
     void refusesTheNameOfAConsumerGroup() throws Exception {
-        api.create("classic", 1);
+        create("classic", 1);
         api.admin
                 .alterConsumerGroupOffsets(
                         "classic", Map.of(new TopicPartition("classic", 0), new OffsetAndMetadata(0)))

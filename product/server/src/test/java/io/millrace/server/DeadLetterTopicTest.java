@@ -1,5 +1,6 @@
 package io.millrace.server;
 
+import org.awaitility.Awaitility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -74,24 +75,26 @@ class DeadLetterTopicTest {
     }
 
     @Test
-    void copiesWhatFitsWhileCompressedAndNamesWhatDoesNot() throws Exception {
+    void copiesWhatFitsWhileCompressedAndKeepsWhatDoesNotUntilItFits() throws Exception {
         byte[] noise = new byte[1_500_000];
         new Random(1).nextBytes(noise);
         create("large", Map.of());
         produce("large", SMALL, SMALL, new byte[5_000_000], SMALL, noise, SMALL);
         reject("large", 5);
 
-        List<ConsumerRecord<byte[], byte[]>> letters = letters("large", 5);
-        assertThat(letters)
+        assertThat(letters("large", 4))
                 .extracting(letter -> header(letter, "__dlq.errors.offset"))
-                .containsExactly("0", "1", "2", "3", "4");
-        assertThat(letters).extracting(ConsumerRecord::serializedValueSize).containsExactly(1, 5_000_000, 1, -1, 1);
-        assertThat(header(letters.get(3), "millrace.copy.omitted")).contains("max.message.bytes");
-        assertThat(header(letters.get(1), "millrace.copy.omitted")).isEmpty();
+                .containsExactly("0", "1", "2", "4");
+
+        configure("dlq.large", "max.message.bytes", "2000000");
+
+        assertThat(letters("large", 5))
+                .extracting(ConsumerRecord::serializedValueSize)
+                .containsExactly(1, 5_000_000, 1, 1, noise.length);
     }
 
     @Test
-    void dropsAndCountsOnlyTheLetterThatTheTopicRefuses() throws Exception {
+    void keepsOnlyTheLetterThatTheTopicRefuses() throws Exception {
         create("refused", Map.of("cleanup.policy", "compact"));
         produce("refused", new byte[] {1}, SMALL);
         produce("refused", null, SMALL);
@@ -101,21 +104,32 @@ class DeadLetterTopicTest {
         assertThat(letters("refused", 2))
                 .extracting(letter -> header(letter, "__dlq.errors.offset"))
                 .containsExactly("0", "2");
-        assertThat(metrics()).contains("millrace_share_group_dead_letters_total{result=\"dropped\"} 1.0");
+
+        configure("dlq.refused", "cleanup.policy", "delete");
+
+        assertThat(header(letters("refused", 3).getLast(), "__dlq.errors.offset")).isEqualTo("1");
+        assertThat(metrics()).contains("millrace_share_group_dead_letters_total{result=\"dropped\"} 0.0");
     }
 
     @Test
-    void writesALetterWithoutItsContentsIfTheyFailSchemaValidation() throws Exception {
+    void keepsAJobWhoseLetterFailsSchemaValidation() throws Exception {
         create("validated", Map.of("confluent.value.schema.validation", "true"));
         produce("validated", null, SMALL);
-
         reject("validated", 1);
+        Awaitility.await()
+                .atMost(PATIENCE)
+                .until(() -> metrics().contains("millrace_topic_schema_rejected_records_total{topic=\"dlq.validated\"}"));
 
-        assertThat(letters("validated", 1)).singleElement().satisfies(letter -> {
-            assertThat(letter.value()).isNull();
-            assertThat(header(letter, "millrace.copy.omitted")).contains("has refused the record");
-        });
-        assertThat(metrics()).contains("millrace_topic_schema_rejected_records_total{topic=\"dlq.validated\"} 1.0");
+        configure("dlq.validated", "confluent.value.schema.validation", "false");
+
+        assertThat(letters("validated", 1).getFirst().value()).isEqualTo(SMALL);
+    }
+
+    private static void configure(String topic, String key, String value) throws Exception {
+        var change = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
+        admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, topic), List.of(change)))
+                .all()
+                .get();
     }
 
     private static String metrics() throws IOException {

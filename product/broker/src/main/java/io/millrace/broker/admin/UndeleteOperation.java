@@ -1,5 +1,13 @@
 package io.millrace.broker.admin;
 
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.config.ConfigResource;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.protocol.TimeRetention;
+import java.util.HashMap;
+import java.util.Map;
 import io.millrace.broker.api.topics.PartitionLimits;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -26,8 +34,11 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
     public static final OperationType<Request, Empty> TYPE =
             OperationType.json("UndeleteTopic", Request.class, Empty.class);
 
-    /** @param name the name that the topic gets */
-    public record Request(String topicId, String name) {}
+    /**
+     * @param name the name that the topic gets
+     * @param retentionMs its new {@code retention.ms}, which must not be shorter
+     */
+    public record Request(String topicId, String name, Optional<Long> retentionMs) {}
 
     @Override
     public OperationType<Request, Empty> type() {
@@ -44,6 +55,9 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
         String former = FreeTopicOperation.requireDelete(context.access(), metadata, request.topicId());
         if (!context.access().allowsOnCluster(AclOperation.CREATE)) {
             context.requireOnTopic(AclOperation.CREATE, request.name());
+        }
+        if (request.retentionMs().isPresent()) {
+            context.requireOnTopic(AclOperation.ALTER_CONFIGS, request.name());
         }
         if (!former.equals(request.name())) {
             // Other ACLs will apply to the records, so the client needs what it would need to copy the topic.
@@ -71,7 +85,8 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
         int partitions = kept.topic().partitions().size();
         Optional<String> violation = PartitionLimits.check(
                         metadata.image(), Math.min(partitions, PartitionLimits.PER_REQUEST))
-                .or(() -> isRenamed ? outsideRanges(kept, name) : Optional.empty());
+                .or(() -> retentionRefusal(kept, request.retentionMs()))
+                .or(() -> isRenamed || request.retentionMs().isPresent() ? outsideRanges(kept, request) : Optional.empty());
         if (violation.isPresent()) {
             throw Errors.POLICY_VIOLATION.exception(violation.get());
         }
@@ -79,15 +94,49 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
             throw Errors.THROTTLING_QUOTA_EXCEEDED.exception(PartitionLimits.QUOTA_MESSAGE);
         }
         return context.submit(new RestoreTopic(kept.id(), name, Uuid.randomUuid()))
+                .thenCompose(_ -> changeRetention(context, request))
                 .thenApply(_ ->
                         context.changed("topic", name, isRenamed ? "undeleted, from " + kept.name() : "undeleted"));
     }
 
-    /** Under its own name, a topic returns as it was, because nobody can change the settings of a deleted topic. */
-    private Optional<String> outsideRanges(Kept kept, String name) {
+    /** No record is newer than the deletion. If only some have expired, the topic is as it would be without the deletion. */
+    private Optional<String> retentionRefusal(Kept kept, Optional<Long> chosenMs) {
+        ConfigValues values = ranges.effective().topicValues(metadata.image(), kept.configs());
+        TimeRetention present = TimeRetention.of(key -> values.find(key).map(Object::toString).orElse(null));
+        if (chosenMs.isPresent()) {
+            long presentMs = values.longValue(TopicConfig.RETENTION_MS_CONFIG);
+            return chosenMs.filter(ms -> ms != -1 && (presentMs < 0 || ms < presentMs))
+                    .map(ms -> "The retention of " + ms + " ms is shorter than the topic's retention.ms=" + presentMs
+                            + ". Choose a longer one, or -1.");
+        }
+        return present.hasExpired(kept.deletedMs(), metadata.clock().expiryMs())
+                ? Optional.of("Topic " + kept.name() + " has retention.ms=" + present.retentionMs()
+                        + ", and was deleted longer ago, so retention would delete all its records at once."
+                        + " To keep them, repeat the command with --retention-ms=-1")
+                : Optional.empty();
+    }
+
+    private static CompletableFuture<?> changeRetention(OperationContext context, Request request) {
+        var topic = new ConfigResource(ConfigResource.Type.TOPIC, request.name());
+        return request.retentionMs().isEmpty()
+                ? CompletableFuture.allOf()
+                : context.submit(new ChangeConfigs(List.of(new ConfigChange(topic, changes(request), List.of()))));
+    }
+
+    private static Map<String, String> changes(Request request) {
+        return request.retentionMs()
+                .map(ms -> Map.of(TopicConfig.RETENTION_MS_CONFIG, ms.toString()))
+                .orElse(Map.of());
+    }
+
+    /** Under its own name, a topic can return as it was, because nobody can change the settings of a deleted topic. */
+    private Optional<String> outsideRanges(Kept kept, Request request) {
+        String name = request.name();
+        Map<String, String> configs = new HashMap<>(kept.configs());
+        configs.putAll(changes(request));
         ClusterImage image = metadata.image();
         int factor = kept.topic().partitions().getFirst().targetReplicas().size();
-        return ranges.refusalOfNew(image, name, kept.configs())
+        return ranges.refusalOfNew(image, name, configs)
                 .or(() -> TeamLimits.replicationFactorRefusal(image, name, factor));
     }
 }

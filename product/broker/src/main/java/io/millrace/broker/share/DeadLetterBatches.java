@@ -53,6 +53,7 @@ final class DeadLetterBatches {
     private final List<Batch> batches = new ArrayList<>();
     private long encodedBytes;
     private long nextOffset;
+    private String skipReason = "";
 
     /** The uncompressed letters of the next shared batch. */
     private final ByteArrayOutputStream pending = new ByteArrayOutputStream();
@@ -105,6 +106,17 @@ final class DeadLetterBatches {
         pendingCodec = codec == CompressionType.NONE ? pendingCodec : codec;
         nextOffset++;
         return true;
+    }
+
+    /** Leaves the next offset without a letter, so that its record stays unfinished. */
+    void skip(String reason) throws IOException {
+        flush();
+        skipReason = "The record at offset " + nextOffset++ + " cannot be copied. " + reason;
+    }
+
+    /** The reason of the last {@link #skip}; empty without one. */
+    String skipReason() {
+        return skipReason;
     }
 
     /** Returns the batches of all letters, in order. */

@@ -35,8 +35,8 @@ import org.apache.kafka.common.utils.internals.CloseableIterator;
 
 /**
  * Builds the records of a dead-letter topic with Kafka's headers, which name the topic, partition and offset of the
- * original record, the group, and why it was given up (KIP-1191). A record whose contents cannot be copied gets a letter
- * without them. Reads from disk, and waits for memory.
+ * original record, the group, and why it was given up (KIP-1191). A deleted record gets a letter without contents, and
+ * one that cannot be copied gets none. Reads from disk, and waits for memory.
  */
 record DeadLetterRecords(
         String groupId,
@@ -57,23 +57,23 @@ record DeadLetterRecords(
     private static final long DOWNLOAD_WAIT_MS = 2_000;
 
     private static final String DELETED = "The record has been deleted from its topic.";
-    private static final String TOO_LARGE = "The record does not fit into a batch of the dead-letter topic."
+    private static final String TOO_LARGE = "It does not fit into a batch of the dead-letter topic."
             + " Raise its max.message.bytes, and the heap to eight times that.";
 
     /** Adds letters that only name their records, until the batches are full. */
     void addReferences(DeadLetterBatches batches) throws IOException {
         while (wantsMore(batches, letters.lastOffset())) {
             if (!batches.add(new Letter(null, null, context(batches.nextOffset()), false), CompressionType.NONE)) {
-                omit(batches, batches.nextOffset(), TOO_LARGE);
+                batches.skip(TOO_LARGE);
             }
         }
     }
 
-    /** Adds letters that say why they lack their contents, up to an offset or until the batches are full. */
-    void omit(DeadLetterBatches batches, long lastOffset, String reason) throws IOException {
+    /** Adds letters for deleted records, up to an offset or until the batches are full. */
+    private void omit(DeadLetterBatches batches, long lastOffset) throws IOException {
         while (wantsMore(batches, lastOffset)) {
             List<Header> headers = context(batches.nextOffset());
-            headers.add(new RecordHeader(OMITTED_HEADER, reason.getBytes(UTF_8)));
+            headers.add(new RecordHeader(OMITTED_HEADER, DELETED.getBytes(UTF_8)));
             var _ = batches.add(new Letter(null, null, headers, true), CompressionType.NONE);
         }
     }
@@ -93,7 +93,7 @@ record DeadLetterRecords(
                         ReadRequest.oneBatch(batches.nextOffset(), limit, true),
                         DOWNLOAD_WAIT_MS);
             } catch (OffsetOutOfRangeException deleted) {
-                omit(batches, batches.nextOffset(), DELETED);
+                omit(batches, batches.nextOffset());
                 continue;
             }
             try {
@@ -106,7 +106,7 @@ record DeadLetterRecords(
 
     private void copyFirstBatch(LogSlice slice, DeadLetterBatches batches) throws IOException {
         if (slice.sizeInBytes() < RecordBatchFormat.HEADER_SIZE) {
-            omit(batches, batches.nextOffset(), DELETED);
+            omit(batches, batches.nextOffset());
             return;
         }
         if (!new SliceCheck(slice, CHECK_BYTES).isIntactBefore(1)) {
@@ -118,9 +118,11 @@ record DeadLetterRecords(
         try (LoadedBatch loaded =
                 LoadedBatch.withRecords(size, (_, headerBytes) -> 3 * headerBytes, () -> read(slice, size))) {
             copy(MemoryRecords.readableRecords(loaded.bytes()).firstBatch(), batches);
-            omit(batches, lastOffset, DELETED);
+            omit(batches, lastOffset);
         } catch (RecordTooLargeException | InvalidRecordException | CorruptRecordException e) {
-            omit(batches, lastOffset, String.valueOf(e.getMessage()));
+            while (wantsMore(batches, lastOffset)) {
+                batches.skip(e.getMessage() + '.');
+            }
         }
     }
 
@@ -134,9 +136,9 @@ record DeadLetterRecords(
         try (CloseableIterator<Record> records = batch.streamingIterator(BufferSupplier.NO_CACHING)) {
             while (wantsMore(batches, letters.lastOffset()) && records.hasNext()) {
                 Record original = records.next();
-                omit(batches, original.offset() - 1, DELETED);
+                omit(batches, original.offset() - 1);
                 if (wantsMore(batches, original.offset()) && !batches.add(letter(original), batch.compressionType())) {
-                    omit(batches, original.offset(), TOO_LARGE);
+                    batches.skip(TOO_LARGE);
                 }
             }
         }

@@ -47,9 +47,7 @@ public record DeadLetterSettings(String topic, boolean copiesRecords, String pre
 
     /** Returns what keeps the topic from being used, and the next step; null if nothing does. */
     public @Nullable String problem(ClusterImage image) {
-        if (topic.isEmpty()) {
-            return "The group has no such topic any more.";
-        } else if (topic.startsWith("__") || !topic.startsWith(prefix)) {
+        if (topic.startsWith("__") || !topic.startsWith(prefix)) {
             return "Its name must start with '" + prefix
                     + "' (errors.deadletterqueue.topic.name.prefix), and not with '__'.";
         } else if (!image.topics().containsKey(topic)) {

@@ -45,7 +45,7 @@ final class DeadLetterTask {
         return isRunning;
     }
 
-    /** Why the letters wait for a permission; empty if none do. */
+    /** Why the letters wait for an administrator; empty if none do. */
     String refusal() {
         return isRunning ? refusal : "";
     }

@@ -1,5 +1,7 @@
 package io.millrace.broker.share;
 
+import io.millrace.metadata.config.keys.GroupConfigs;
+import java.util.ArrayList;
 import io.millrace.broker.access.DeadLetterUser;
 import io.millrace.broker.share.DeadLetterBatches.Batch;
 import io.millrace.coordinator.share.SharePartitionKey;
@@ -26,13 +28,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the records that a share group has given up to its dead-letter topic (KIP-1191). While the topic is unavailable, or its
- * {@link DeadLetterUser} lacks a permission, they stay unfinished. If the topic cannot be used, or refuses even a letter without contents, they are dropped with a warning and
- * counted, so that the group can go on. Blocks.
+ * Writes the records that a share group has given up to its dead-letter topic (KIP-1191). A record stays unfinished until
+ * the topic has its whole letter, and does not hold up the letters of other records. Blocks.
  *
  * @param reasons those that workers have given, by offset
  * @param finished receives the records that need no further attempt
- * @param refused receives the reason if a permission is missing, and an empty text if none is
+ * @param refused receives the reason if letters wait for an administrator, and an empty text if none do
  */
 record DeadLetterWriter(
         ShareEnvironment environment,
@@ -55,23 +56,19 @@ record DeadLetterWriter(
         void add(DeadLetterRecords records, DeadLetterBatches batches) throws IOException;
     }
 
-    /** The ways to write letters. A batch that the topic refuses is written again in the next way. */
-    private enum Attempt {
-        TOGETHER,
-        ALONE,
-        WITHOUT_CONTENTS
-    }
-
     /** Returns false if some of the records need another attempt later. */
     boolean write(List<DeadLetters> all) {
         ClusterImage image = environment.image().get();
         DeadLetterSettings settings =
                 environment.defaults().of(image, key.groupId()).deadLetters();
+        if (!settings.isEnabled()) {
+            refused.accept("");
+            drop(all);
+            return true;
+        }
         String problem = settings.problem(image);
         if (problem != null) {
-            refused.accept("");
-            drop(settings.topic(), all, problem);
-            return true;
+            return waitFor(settings.topic(), problem);
         }
         boolean isMissing = !image.topics().containsKey(settings.topic());
         Optional<DeadLetterUser> user = DeadLetterUser.of(image, key.groupId(), environment.authorizer());
@@ -89,8 +86,18 @@ record DeadLetterWriter(
         }
         Contents contents = settings.copiesRecords() ? DeadLetterRecords::addCopies : DeadLetterRecords::addReferences;
         try {
+            List<String> refusals = new ArrayList<>();
             for (DeadLetters letters : all) {
-                write(settings.topic(), letters, contents, Attempt.TOGETHER);
+                write(settings.topic(), letters, contents, true, refusals);
+            }
+            if (!refusals.isEmpty()) {
+                return waitFor(
+                        settings.topic(),
+                        refusals.getFirst()
+                                + (settings.copiesRecords()
+                                        ? " For letters without contents, set " + GroupConfigs.DEAD_LETTER_COPY
+                                                + "=false for the group."
+                                        : ""));
             }
             refused.accept("");
             return true;
@@ -120,6 +127,7 @@ record DeadLetterWriter(
 
     private boolean waitFor(String topic, String refusal) {
         refused.accept(refusal);
+        environment.deadLetterCounts().refused().increment();
         LOG.warn("{}: records wait for the dead-letter topic {}: {}", key, topic, refusal);
         return false;
     }
@@ -132,29 +140,36 @@ record DeadLetterWriter(
                 .getOrDefault(key.topicId(), key.topicId().toString());
     }
 
-    private void write(String topic, DeadLetters letters, Contents contents, Attempt attempt) throws IOException {
+    /**
+     * @param shares whether letters may share a batch
+     * @param refusals receives the reasons why records got no letter
+     */
+    private void write(String topic, DeadLetters letters, Contents contents, boolean shares, List<String> refusals) throws IOException {
         DeadLetterRecords records =
                 new DeadLetterRecords(key.groupId(), sourceTopic(), source, environment.reads(), letters, reasons);
         int bytesMax = Math.min(BATCH_BYTES_MAX, environment.maxMessageBytes().applyAsInt(topic));
         Lock lock = bytesMax > LARGE_BATCH_BYTES ? LARGE_BATCHES : new ReentrantLock();
         for (long offset = letters.firstOffset(); offset <= letters.lastOffset(); ) {
-            DeadLetterBatches batches = new DeadLetterBatches(offset, bytesMax, attempt == Attempt.TOGETHER);
+            DeadLetterBatches batches = new DeadLetterBatches(offset, bytesMax, shares);
             lock.lock();
             try {
                 contents.add(records, batches);
                 for (Batch batch : batches.finish()) {
                     DeadLetters part = new DeadLetters(
                             batch.firstOffset(), batch.lastOffset(), letters.deliveryCount(), letters.isRejected());
-                    send(topic, batch, part, contents, attempt);
+                    send(topic, batch, part, contents, refusals);
                 }
             } finally {
                 lock.unlock();
+            }
+            if (!batches.skipReason().isEmpty()) {
+                refusals.add(batches.skipReason());
             }
             offset = batches.nextOffset();
         }
     }
 
-    private void send(String topic, Batch batch, DeadLetters part, Contents contents, Attempt attempt)
+    private void send(String topic, Batch batch, DeadLetters part, Contents contents, List<String> refusals)
             throws IOException {
         TopicImage found = environment.image().get().topics().get(topic);
         Errors error = found == null
@@ -166,17 +181,11 @@ record DeadLetterWriter(
         } else if (error == Errors.POLICY_VIOLATION
                 || (error.exception() instanceof RetriableException && error != Errors.CORRUPT_MESSAGE)) {
             throw error.exception();
-        } else if (attempt == Attempt.TOGETHER && batch.count() > 1) {
-            write(topic, part, contents, Attempt.ALONE);
-        } else if (attempt != Attempt.WITHOUT_CONTENTS) {
-            String reason = "The dead-letter topic has refused the record: " + error.message();
-            write(
-                    topic,
-                    part,
-                    (records, batches) -> records.omit(batches, part.lastOffset(), reason),
-                    Attempt.WITHOUT_CONTENTS);
+        } else if (batch.count() > 1) {
+            write(topic, part, contents, false, refusals);
         } else {
-            drop(topic, List.of(part), error.message() + " Check cleanup.policy and max.message.bytes of the topic.");
+            refusals.add("The topic has refused the letter of offset " + part.firstOffset() + " with " + error
+                    + ". Check its cleanup.policy, max.message.bytes and schema validation.");
         }
     }
 
@@ -185,8 +194,8 @@ record DeadLetterWriter(
         environment.deadLetterCounts().incomplete().add(batch.omissions());
         if (batch.omissions() > 0) {
             LOG.warn(
-                    "{}: {} of the records from offset {} to {} are in the dead-letter topic {} without their contents."
-                            + " Their header millrace.copy.omitted says why.",
+                    "{}: {} of the records from offset {} to {} are in the dead-letter topic {} without their contents,"
+                            + " because they were deleted before.",
                     key,
                     batch.omissions(),
                     batch.firstOffset(),
@@ -195,18 +204,16 @@ record DeadLetterWriter(
         }
     }
 
-    private void drop(String topic, List<DeadLetters> all, String problem) {
+    private void drop(List<DeadLetters> all) {
         long count = all.stream()
                 .mapToLong(letters -> letters.lastOffset() - letters.firstOffset() + 1)
                 .sum();
         LOG.warn(
-                "{}: dropped {} records from offset {} to {} that belong in the dead-letter topic {}: {}",
+                "{}: dropped {} records from offset {} to {} that were given up, because the group has no dead-letter topic any more",
                 key,
                 count,
                 all.getFirst().firstOffset(),
-                all.getLast().lastOffset(),
-                topic,
-                problem);
+                all.getLast().lastOffset());
         environment.deadLetterCounts().dropped().add(count);
         all.forEach(finished);
     }

@@ -21,12 +21,13 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
  * Settings for the deliveries of one share group.
  *
  * @param offsetReset {@code share.auto.offset.reset}, in lower case, if the group sets it
+ * @param chosenIsolation {@code share.isolation.level}, if the group sets it
  * @param canRenew {@code share.renew.acknowledge.enable}
  */
 public record ShareGroupSettings(
         DeliveryLimits limits,
         Optional<String> offsetReset,
-        IsolationLevel isolation,
+        Optional<IsolationLevel> chosenIsolation,
         boolean canRenew,
         DeadLetterSettings deadLetters) {
     private static final String BY_DURATION = "by_duration:";
@@ -57,11 +58,16 @@ public record ShareGroupSettings(
                     limits,
                     Optional.ofNullable(own.get("share.auto.offset.reset"))
                             .map(reset -> reset.toLowerCase(Locale.ROOT)),
-                    IsolationLevel.valueOf(own.getOrDefault("share.isolation.level", "read_uncommitted")
-                            .toUpperCase(Locale.ROOT)),
+                    Optional.ofNullable(own.get("share.isolation.level"))
+                            .map(level -> IsolationLevel.valueOf(level.toUpperCase(Locale.ROOT))),
                     Boolean.parseBoolean(own.getOrDefault("share.renew.acknowledge.enable", "true")),
                     letters);
         }
+    }
+
+    /** The isolation level with Kafka's default. */
+    public IsolationLevel isolation() {
+        return chosenIsolation.orElse(IsolationLevel.READ_UNCOMMITTED);
     }
 
     /** The sum of the delay and all back-offs of a record, for the described configuration of a group. */

@@ -1,5 +1,6 @@
 package io.millrace.broker.share;
 
+import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.SharePartitionKey;
@@ -59,6 +60,7 @@ public final class SharePartition {
 
     private int stateEpoch;
     private boolean closed;
+    private boolean hasHttpWorkers;
     private Redrives redrives = Redrives.NONE;
 
     /** To run after this object is closed, once nobody reads the partition any more. Null while somebody does. */
@@ -148,6 +150,7 @@ public final class SharePartition {
         ShareReader.Locked locked;
         CompletableFuture<Boolean> mayBeSent;
         synchronized (lock) {
+            hasHttpWorkers |= HttpMembers.contains(memberId);
             if (expiry.isDue()) {
                 expire(); // expired records come before new ones, also if the timer is late
             }
@@ -163,7 +166,7 @@ public final class SharePartition {
             Timestamps now = environment.clock().get();
             locked = reader.acquire(
                     current,
-                    settings.isolation(),
+                    isolation(settings),
                     bytesMax,
                     read -> current.acquire(memberId, read, recordsMax, isExact, now));
             changed(current);
@@ -207,6 +210,11 @@ public final class SharePartition {
         return count > 0;
     }
 
+    /** Like all of Millrace's own readers, HTTP workers get only committed records by default. */
+    private IsolationLevel isolation(ShareGroupSettings settings) {
+        return hasHttpWorkers ? settings.chosenIsolation().orElse(IsolationLevel.READ_COMMITTED) : settings.isolation();
+    }
+
     /** Applies the present settings of the group, and returns them. */
     private ShareGroupSettings configure(ShareDeliveries current) {
         ShareGroupSettings settings = environment.settings(key.groupId());
@@ -244,7 +252,7 @@ public final class SharePartition {
                 return ShareRecordCounts.NONE;
             }
             LogPosition limit =
-                    partition.limit(environment.settings(key.groupId()).isolation());
+                    partition.limit(isolation(environment.settings(key.groupId())));
             return new ShareRecordCounts(current.lockedCount(), current.waitingCount(limit.offset()));
         }
     }
@@ -291,7 +299,7 @@ public final class SharePartition {
             if (closed || current == null) {
                 return Optional.empty();
             }
-            ShareWaits waits = reader.waits(current, configure(current).isolation());
+            ShareWaits waits = reader.waits(current, isolation(configure(current)));
             changed(current);
             return Optional.of(waits);
         }
@@ -453,7 +461,7 @@ public final class SharePartition {
         if (waiters.isEmpty() || current == null) {
             return;
         }
-        IsolationLevel isolation = environment.settings(key.groupId()).isolation();
+        IsolationLevel isolation = isolation(environment.settings(key.groupId()));
         LogPosition limit = partition.limit(isolation);
         if (reader.isDeliverable(current, limit)) {
             waiters.wakeOne();

@@ -195,7 +195,7 @@ public final class SharePartitions {
                 .toList();
     }
 
-    /** Why dead letters wait for a permission in the partitions of this broker, by group. */
+    /** Why dead letters wait for an administrator in the partitions of this broker, by group. */
     public Map<String, String> deadLetterRefusals() {
         Map<String, String> refusals = new HashMap<>();
         partitions.forEach((key, partition) -> {

@@ -27,24 +27,24 @@ final class DeadLetterChecks {
         report(
                 diagnosis,
                 Level.ERROR,
-                "Further groups that drop their dead letters",
+                "Further groups that cannot use their dead-letter topic",
                 rows.stream().filter(row -> !row.problem().isEmpty()),
                 row -> diagnosis.add(
                         Level.ERROR,
-                        "Group " + row.group()
-                                + " drops the jobs that it gives up, because it cannot use its dead-letter topic "
+                        "The jobs that group " + row.group()
+                                + " gives up stay unfinished, because it cannot use its dead-letter topic "
                                 + row.topic() + '.',
                         row.problem(),
                         List.of(Mention.ofGroup(row.group()))));
         report(
                 diagnosis,
                 Level.ERROR,
-                "Further groups whose dead letters wait for a permission or for room",
+                "Further groups whose dead letters are refused",
                 rows.stream().filter(row -> !row.refusal().isEmpty()),
                 row -> diagnosis.add(
                         Level.ERROR,
                         "The jobs that group " + row.group()
-                                + " has given up stay unfinished, because they may not be written to topic "
+                                + " has given up stay unfinished, because they cannot be written to topic "
                                 + row.topic() + '.',
                         row.refusal(),
                         mentions(row)));

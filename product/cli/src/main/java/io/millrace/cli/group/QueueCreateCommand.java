@@ -203,7 +203,7 @@ final class QueueCreateCommand extends AdminCommand {
         return Long.toString(Quantities.requireMillis(option, text));
     }
 
-    /** Brokers drop the letters for a topic whose name they do not allow. */
+    /** Brokers write no letters to a topic whose name they do not allow. */
     private void requireUsableName(Admin admin, String name) {
         String prefix = QueueSetup.LETTER_PREFIX;
         try {

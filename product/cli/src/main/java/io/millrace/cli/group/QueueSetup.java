@@ -32,6 +32,8 @@ public final class QueueSetup {
 
     private static final String RESET = "share.auto.offset.reset";
 
+    private static final int DEFAULT_MESSAGE_BYTES = 1_048_588;
+
     private QueueSetup() {}
 
     public static Map<String, String> defaults(String group) {
@@ -59,9 +61,9 @@ public final class QueueSetup {
         return Topic.isValid(name) && name.startsWith(prefix) && !name.startsWith("__");
     }
 
-    /** A redrive finds a job only by its letter, so letters stay as long as jobs, or for ever if that time is unknown. */
+    /** A redrive finds a job only by its letter, so letters stay as long as jobs, or for ever if that time is unknown. They may be as large. */
     public static Map<String, String> letterConfig(Optional<TopicLimits> jobs) {
-        return Map.of(
+        Map<String, String> config = new HashMap<>(Map.of(
                 ENABLE,
                 "true",
                 TopicConfig.CLEANUP_POLICY_CONFIG,
@@ -69,7 +71,11 @@ public final class QueueSetup {
                 TopicConfig.RETENTION_BYTES_CONFIG,
                 "-1",
                 TopicConfig.RETENTION_MS_CONFIG,
-                jobs.map(TopicLimits::equalRetention).orElse("-1"));
+                jobs.map(TopicLimits::equalRetention).orElse("-1")));
+        jobs.map(limits -> limits.config().get(TopicConfig.MAX_MESSAGE_BYTES_CONFIG))
+                .filter(bytes -> Long.parseLong(bytes.strip()) > DEFAULT_MESSAGE_BYTES)
+                .ifPresent(bytes -> config.put(TopicConfig.MAX_MESSAGE_BYTES_CONFIG, bytes));
+        return config;
     }
 
     public static boolean startsAtBeginning(Map<String, String> settings) {

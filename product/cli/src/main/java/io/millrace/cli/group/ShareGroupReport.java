@@ -89,7 +89,7 @@ record ShareGroupReport(
             return "No dead-letter topic: records that the group gives up are dropped.\n";
         }
         return "Dead letters in " + letters.topic() + ": " + (letters.isComplete() ? "" : "at least ") + letters.count()
-                + '\n' + (letters.problem().isEmpty() ? "" : "New ones are dropped. " + letters.problem() + '\n')
+                + '\n' + (letters.problem().isEmpty() ? "" : "New ones wait. " + letters.problem() + '\n')
                 + (letters.refusal().isEmpty() ? "" : "New ones wait. " + Table.printable(letters.refusal()) + '\n');
     }
 

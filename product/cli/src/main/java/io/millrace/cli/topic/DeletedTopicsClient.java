@@ -1,5 +1,6 @@
 package io.millrace.cli.topic;
 
+import java.util.Optional;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.broker.admin.FreeTopicOperation;
@@ -30,8 +31,8 @@ public record DeletedTopicsClient(Admin admin) {
         named(topic).forEach(row -> free(row.topicId()));
     }
 
-    void restore(String topicId, String name) {
-        AdminCommand.operations(admin).call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name));
+    void restore(String topicId, String name, Optional<Long> retentionMs) {
+        AdminCommand.operations(admin).call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name, retentionMs));
     }
 
     /** A broker that is short of space frees a deleted topic by itself, and may have been faster. */

@@ -42,8 +42,8 @@ final class TopicDeleteCommand extends AdminCommand {
 
     @Option(
             names = "--now",
-            description = "Free the disk space at once, so that the topic cannot be restored. If no topic has the name,"
-                    + " free all deleted topics that had it.")
+            description = "Free the disk space at once, so that the topic cannot be restored. For a topic that is deleted already,"
+                    + " add --id.")
     boolean now;
 
     @Option(names = "--id", paramLabel = "ID", description = "With --now: free only the deleted topic with this id.")
@@ -89,15 +89,12 @@ final class TopicDeleteCommand extends AdminCommand {
         var use = new TopicUse(admin);
         var text = new StringJoiner("\n");
         for (String topic : topics) {
-            int kept = now ? deleted.named(topic).size() : 0;
             if (existing.contains(topic)) {
                 text.add("This deletes topic " + topic + use.place() + (now ? " for good." : ".") + use.warning(topic));
-            } else if (kept > 0) {
-                text.add("This frees " + deletedTopics(topic, kept) + use.place() + " for good.");
             } else if (ifExists) {
                 text.add("Topic " + topic + " does not exist.");
             } else {
-                throw CliException.topicNotFound(topic);
+                throw now ? notFound(topic, ids(deleted.named(topic))) : CliException.topicNotFound(topic);
             }
         }
         return text.toString();
@@ -141,12 +138,8 @@ final class TopicDeleteCommand extends AdminCommand {
             await(admin.deleteTopics(List.of(topic)).all());
             existed = true;
         } catch (UnknownTopicOrPartitionException e) {
-            if (earlier.isEmpty() && !ifExists) {
-                throw new CliException(
-                        ExitCode.NOT_FOUND,
-                        "Topic '" + topic + "' does not exist, and no deleted topic had this"
-                                + " name. List them with 'millrace topic list' and 'millrace topic deleted'.",
-                        e);
+            if (!ifExists) {
+                throw notFound(topic, earlier);
             }
             existed = false;
         }
@@ -154,14 +147,23 @@ final class TopicDeleteCommand extends AdminCommand {
             ids(deleted.named(topic)).stream()
                     .filter(each -> !earlier.contains(each))
                     .forEach(deleted::free);
-            report(topic, true, "Deleted topic " + topic + " for good.");
-            if (!earlier.isEmpty()) {
-                warn("Earlier topics of that name are still kept. List them with: millrace topic deleted " + topic);
-            }
-        } else {
-            earlier.forEach(deleted::free);
-            report(topic, !earlier.isEmpty(), "Freed " + deletedTopics(topic, earlier.size()) + '.');
         }
+        report(topic, existed, "Deleted topic " + topic + " for good.");
+        if (!earlier.isEmpty()) {
+            warn("Earlier topics of that name are still kept. List them with: millrace topic deleted " + topic);
+        }
+    }
+
+    /** A repeated command must not free topics that its first run has kept. */
+    private static CliException notFound(String topic, Set<String> kept) {
+        return new CliException(
+                ExitCode.NOT_FOUND,
+                "Topic '" + topic + "' does not exist"
+                        + (kept.isEmpty()
+                                ? ", and no deleted topic had this name. List them with 'millrace topic list' and 'millrace topic deleted'."
+                                : ". To free a deleted topic of that name for good, run: millrace topic delete " + topic
+                                        + " --now --id=" + (kept.size() == 1 ? kept.iterator().next() : "ID")
+                                        + "\n'millrace topic deleted " + topic + "' lists them."));
     }
 
     private void freeById(DeletedTopicsClient deleted) {
@@ -180,12 +182,8 @@ final class TopicDeleteCommand extends AdminCommand {
                         confirmation,
                         () -> "This frees the deleted topic " + topic + " with id " + id + " for good.")) {
             found.ifPresent(deleted::free);
-            report(topic, found.isPresent(), "Freed " + deletedTopics(topic, 1) + '.');
+            report(topic, found.isPresent(), "Freed the deleted topic " + topic + '.');
         }
-    }
-
-    private static String deletedTopics(String topic, int count) {
-        return count == 1 ? "the deleted topic " + topic : count + " deleted topics named " + topic;
     }
 
     private static Set<String> ids(List<DeletedTopicRow> rows) {

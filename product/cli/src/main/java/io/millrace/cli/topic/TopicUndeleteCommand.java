@@ -1,5 +1,6 @@
 package io.millrace.cli.topic;
 
+import java.util.Optional;
 import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
@@ -40,6 +41,13 @@ final class TopicUndeleteCommand extends AdminCommand {
     @Nullable
     String id;
 
+    @Option(
+            names = "--retention-ms",
+            paramLabel = "MS",
+            description = "Raise its retention.ms, so that old records stay. -1 keeps them for ever.")
+    @Nullable
+    Long retentionMs;
+
     @Override
     protected void run(Admin admin) {
         var client = new DeletedTopicsClient(admin);
@@ -50,7 +58,7 @@ final class TopicUndeleteCommand extends AdminCommand {
                 .orElseThrow(() -> DeletedTopicsClient.notFound(topic, id));
         String name = newName == null ? topic : newName;
         try {
-            client.restore(deleted.topicId(), name);
+            client.restore(deleted.topicId(), name, Optional.ofNullable(retentionMs));
         } catch (TopicExistsException e) {
             throw CliException.failed(
                     "A topic named '" + name + "' exists. Restore the deleted one under another name, such as:"

@@ -160,12 +160,30 @@ class UndeleteCommandTest {
                 .contains(old);
         await().until(() -> hasFiles(old));
 
-        assertThat(cluster.run("topic delete secret --now --json"))
-                .isEqualTo("{\"topic\":\"secret\",\"deleted\":true}\n");
+        assertThat(cluster.run(ExitCode.NOT_FOUND, "topic delete secret --now")).contains("--now --id=" + old);
+        assertThat(cluster.run("topic delete secret --now --if-exists --json")).contains("\"deleted\":false");
+        assertThat(cluster.run("topic deleted secret")).contains(old);
+
+        cluster.run("topic delete secret --now --id=" + old);
         await().until(() -> !hasFiles(old));
         cluster.run(ExitCode.NOT_FOUND, "topic undelete secret");
         cluster.run(ExitCode.NOT_FOUND, "topic delete secret --now");
         cluster.run("topic delete secret --now --if-exists");
+    }
+
+    @Test
+    void refusesToRestoreOnlyExpiredRecordsUntilTheRetentionIsChosen() throws Exception {
+        create("brief", "a");
+        cluster.run("config set --topic brief retention.ms=1");
+        delete("brief");
+
+        assertThat(cluster.run(ExitCode.FAILED, "topic undelete brief"))
+                .contains("retention.ms=1", "--retention-ms=-1");
+        cluster.run(ExitCode.FAILED, "topic undelete brief --retention-ms=0");
+        cluster.run("topic undelete brief --retention-ms=-1");
+
+        assertThat(cluster.run("config list --topic brief")).containsPattern("retention.ms\\W+-1");
+        assertThat(cluster.read("brief")).containsExactly("0:a");
     }
 
     @Test

@@ -34,10 +34,12 @@ record ShareGroupMetrics(SharePartitions partitions) implements MetricsSource {
         DeadLetterCounts letters = partitions.deadLetterCounts();
         metrics.counter(
                 "millrace_share_group_dead_letters_total",
-                "Records for dead-letter topics: written, written without their contents (incomplete), or dropped.");
+                "Records for dead-letter topics: written, written without their contents (incomplete), or dropped."
+ + " Also attempts to write them that the topic has refused.");
         metrics.sample(letters.written().sum(), "result", "written");
         metrics.sample(letters.incomplete().sum(), "result", "incomplete");
         metrics.sample(letters.dropped().sum(), "result", "dropped");
+        metrics.sample(letters.refused().sum(), "result", "refused");
         metrics.counter(
                 "millrace_share_group_deleted_records_total",
                 "Offsets that retention or a purge has deleted before a share group finished them.");

@@ -12,8 +12,8 @@ public record DeadLetterReport(List<Row> rows) {
 
     /**
      * @param topic empty if the group has no dead-letter topic
-     * @param problem says why letters for the topic are dropped, and the next step. Empty if they are written
-     * @param refusal says why letters wait for a permission, and the next step. Empty if none do
+     * @param problem says why the group cannot use the topic, and the next step. Empty if it can
+     * @param refusal says why letters wait for a topic that it can use, and the next step. Empty if none do
      * @param count a lower bound unless the row {@link #isComplete}
      * @param partitions of the dead-letter topic
      * @param countedPartitions those that were counted to their end

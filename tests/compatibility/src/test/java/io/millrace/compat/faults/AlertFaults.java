@@ -126,7 +126,7 @@ final class AlertFaults implements AutoCloseable {
         }
     }
 
-    /** Rejects the job of a new queue. Without its dead-letter topic, the job is dropped. */
+    /** Rejects the job of a new queue. Without its dead-letter topic, the job stays unfinished. */
     void rejectJob(String queue, boolean hasDeadLetterTopic) throws Exception {
         StartedBroker broker = cluster.broker(0);
         assertThat(broker.millrace("queue", "create", queue, "--topic", queue).exitCode())

@@ -65,10 +65,11 @@ public final class DeadLetterCounter {
                 .toList();
     }
 
-    private DeadLetterReport.Row count(String group, String refusal, long deadlineNanos) {
+    private DeadLetterReport.Row count(String group, String lastRefusal, long deadlineNanos) {
         ClusterImage image = requests.image().get();
         DeadLetterSettings settings = requests.partitions().settings(group).deadLetters();
         String problem = settings.isEnabled() ? Objects.requireNonNullElse(settings.problem(image), "") : "";
+        String refusal = problem.isEmpty() ? lastRefusal : "";
         TopicImage topic = image.topics().get(settings.topic());
         if (topic == null || InternalTopics.contains(topic)) {
             return new DeadLetterReport.Row(group, settings.topic(), problem, refusal, 0, 0, 0);

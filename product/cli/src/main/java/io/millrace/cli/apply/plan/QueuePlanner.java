@@ -117,7 +117,7 @@ final class QueuePlanner {
     private Optional<TopicLimits> limits(String topic) {
         return configAfter(topic).map(own -> {
             Map<String, String> values = new HashMap<>();
-            for (String key : List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.CLEANUP_POLICY_CONFIG)) {
+            for (String key : List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.MAX_MESSAGE_BYTES_CONFIG)) {
                 topics.effective(own, key).ifPresent(value -> values.put(key, value));
             }
             return new TopicLimits(topic, values);

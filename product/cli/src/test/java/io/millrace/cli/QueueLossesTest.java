@@ -28,6 +28,7 @@ import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
@@ -47,12 +48,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks that a queue shows its backlog, its dead letters and the states in which it drops jobs. A group has the name of its topic. */
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("system")
 class QueueLossesTest {
+    private static final String DELETED_JOBS = "millrace_share_group_deleted_records_total ";
     private static final String LETTER_TOPIC = "errors.deadletterqueue.topic.name";
 
     private final HttpClient http = HttpClient.newHttpClient();
@@ -140,6 +144,11 @@ class QueueLossesTest {
 
     @Test
     void countsJobsThatAreDeletedBeforeTheyAreFinished() {
+        double before = metrics()
+                .lines()
+                .filter(line -> line.startsWith(DELETED_JOBS))
+                .mapToDouble(line -> Double.parseDouble(line.substring(DELETED_JOBS.length())))
+                .sum();
         commands.run("queue create purged --topic purged");
         send("purged", 7);
         settle("purged", "purged", "accept", 2);
@@ -149,7 +158,7 @@ class QueueLossesTest {
         assertThat(commands.run(ExitCode.FAILED, "doctor --group purged --observe 1"))
                 .contains("They get no dead letter");
         settle("purged", "purged", "accept", 1);
-        awaitMetric("millrace_share_group_deleted_records_total 4.0");
+        awaitMetric(DELETED_JOBS + (before + 4));
     }
 
     @Test
@@ -217,7 +226,8 @@ class QueueLossesTest {
 
         commands.run("config set --topic lasting retention.ms=-1");
         String warning = "expire after 900000000 ms, before their jobs in topic lasting";
-        assertThat(commands.run("queue create lasting --topic lasting")).contains(warning);
+        assertThat(commands.run(ExitCode.FAILED, "queue create lasting --topic lasting"))
+                .contains(warning);
         assertThat(commands.run("doctor --group lasting --observe 1"))
                 .contains(warning, "--topic dlq.lasting retention.ms=-1");
     }
@@ -252,16 +262,56 @@ class QueueLossesTest {
     @Test
     void doctorWarnsBeforeRetentionDeletesABacklog() {
         commands.run("queue create old --topic old");
+        sendAged("old", 8, "job");
+
+        assertThat(commands.run(ExitCode.FAILED, "doctor --group old --observe 1"))
+                .containsPattern("group old has waited \\d+ ms, but topic old deletes it after 3196800000 ms");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void retentionSparesUnfinishedJobsForThirtyDays(boolean isTiered) {
+        String queue = "held-" + isTiered;
+        List<String> topics = List.of(queue, "unread-" + queue);
+        for (String topic : topics) {
+            commands.run("topic create " + topic
+                    + " -c retention.ms=-1 -c segment.bytes=1048576 -c remote.storage.enable=" + isTiered);
+            List.of(38, 36, 8, 0).forEach(days -> sendAged(topic, days, "x".repeat(600_000)));
+        }
+        commands.run("queue create " + queue + " --topic " + queue);
+
+        topics.forEach(topic -> commands.run("config set --topic " + topic + " retention.ms=604800000"));
+
+        awaitLogStart("unread-" + queue, 3);
+        awaitLogStart(queue, 1);
+
+        settle(queue, queue, "accept", 1);
+
+        awaitLogStart(queue, 2);
+        assertThat(post("queues/" + queue + "/receive?wait=50s&topic=" + queue, "")
+                        .findValuesAsText("offset"))
+                .containsExactly("2");
+    }
+
+    private void awaitLogStart(String topic, long offset) {
+        var partition = new TopicPartition(topic, 0);
+        try (Admin admin = admin()) {
+            InProcessCommands.eventually(() -> assertThat(
+                            AdminCommand.await(admin.listOffsets(Map.of(partition, OffsetSpec.earliest()))
+                                            .partitionResult(partition))
+                                    .offset())
+                    .isEqualTo(offset));
+        }
+    }
+
+    private void sendAged(String topic, int days, String value) {
         try (var producer = new KafkaProducer<>(
                 Map.<String, Object>of("bootstrap.servers", address("PLAINTEXT")),
                 new StringSerializer(),
                 new StringSerializer())) {
             var _ = producer.send(new ProducerRecord<>(
-                    "old", 0, System.currentTimeMillis() - Duration.ofDays(4).toMillis(), null, "job"));
+                    topic, 0, System.currentTimeMillis() - Duration.ofDays(days).toMillis(), null, value));
         }
-
-        assertThat(commands.run(ExitCode.FAILED, "doctor --group old --observe 1"))
-                .containsPattern("group old has waited \\d+ ms, but topic old deletes it after 604800000 ms");
     }
 
     @Test
@@ -394,10 +444,12 @@ class QueueLossesTest {
     }
 
     private void awaitMetric(String sample) {
-        URI metrics = URI.create(
-                "http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics");
-        InProcessCommands.eventually(
-                () -> assertThat(call(HttpRequest.newBuilder(metrics))).contains(sample));
+        InProcessCommands.eventually(() -> assertThat(metrics()).contains(sample));
+    }
+
+    private String metrics() {
+        return call(HttpRequest.newBuilder(URI.create(
+                "http://127.0.0.1:" + broker.metricsAddress().orElseThrow().getPort() + "/metrics")));
     }
 
     private void send(String topic, int count) {

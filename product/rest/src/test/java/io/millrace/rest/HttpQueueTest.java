@@ -101,7 +101,8 @@ class HttpQueueTest {
 
         configure("plain", "errors.deadletterqueue.topic.name", "dlq.plain");
 
-        assertThat(receive("plain", "wait=50s").at("/records/0/attempt").asInt()).isEqualTo(1);
+        assertThat(receive("plain", "wait=50s").at("/records/0/attempt").asInt())
+                .isEqualTo(1);
     }
 
     @ParameterizedTest

@@ -17,6 +17,7 @@ import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.broker.restore.CutStepOperation;
 import io.millrace.broker.restore.PointSources;
 import io.millrace.broker.restore.TakeCutOperation;
+import io.millrace.broker.share.UnfinishedJobs;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.broker.teams.LocalTeamUse;
 import io.millrace.broker.teams.TeamCounter;
@@ -158,6 +159,8 @@ final class BrokerStartup {
         opened.add(ClockWatch.start(metadata.node().metadata(), metadata.config(), config.metadataDirectory()));
         remote = RemoteStorageSetup.open(config, metadata, opened);
         Storage storage = openStorage(metadata);
+        var jobs = new UnfinishedJobs(metadata.log()::image, blocking);
+        storage.logDirs().logs().holdRetention(jobs);
         CompletableFuture<String> failure = watch(metadata, storage);
         remote.ifPresent(setup -> setup.openReads(config, metadata, storage.logDirs(), opened));
         KeysWithoutEffect.warning(config.properties().withoutEffect()).ifPresent(LOG::warn);
@@ -175,7 +178,7 @@ final class BrokerStartup {
         Optional<Path> clientProperties = register(network, metadata, storage);
         follow(network, metadata, storage, coordinators, services);
         Optional<TieringSources> tiering =
-                remote.map(setup -> setup.startUploads(metadata, brokers.replication(), opened));
+                remote.map(setup -> setup.startUploads(metadata, brokers.replication(), jobs, opened));
         metadata.log().subscribe(shares.elections(metadata.brokerId()));
         registry.follow(metadata.brokerId());
         MonitoringSetup monitoring = new MonitoringSetup(
@@ -193,6 +196,7 @@ final class BrokerStartup {
                 config, metadata, brokers, services, extensions, teamUse(metadata, storage, schemas));
         opened.add(metadata.teams()).start(operations.asBroker());
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
+        jobs.askWith(brokers.requests());
         sweepDeletedTopics(metadata, storage, activity);
         metadata.log().subscribe(opened.add(standby));
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);

@@ -40,6 +40,7 @@ import io.millrace.replication.transport.TransportLimits;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.settings.DynamicBrokerConfig;
 import io.millrace.storage.PartitionLog;
+import io.millrace.storage.RetentionHold;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -194,7 +195,8 @@ final class RemoteStorageSetup {
      *
      * @return the parts for the reports
      */
-    TieringSources startUploads(Metadata metadata, Replication replication, OpenedResources opened) {
+    TieringSources startUploads(
+            Metadata metadata, Replication replication, RetentionHold hold, OpenedResources opened) {
         ScheduledThreadPoolExecutor loop = new ScheduledThreadPoolExecutor(
                 1,
                 Thread.ofPlatform().name("remote-uploads").daemon().factory(),
@@ -215,6 +217,7 @@ final class RemoteStorageSetup {
                 System::nanoTime,
                 () -> ThreadLocalRandom.current().nextLong());
         RemoteUploads uploads = opened.add(new RemoteUploads(environment, UploadedReplica.of(replication.replicas())));
+        uploads.holdRetention(hold);
         uploads.releaseFoldersWith(folder ->
                 restorePoints.filter(points -> points.hasReleased(folder)).isPresent());
         metadata.log().subscribe(uploads);

@@ -1,6 +1,5 @@
 package io.millrace.server;
 
-import org.awaitility.Awaitility;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -30,6 +29,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.awaitility.Awaitility;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,7 +107,8 @@ class DeadLetterTopicTest {
 
         configure("dlq.refused", "cleanup.policy", "delete");
 
-        assertThat(header(letters("refused", 3).getLast(), "__dlq.errors.offset")).isEqualTo("1");
+        assertThat(header(letters("refused", 3).getLast(), "__dlq.errors.offset"))
+                .isEqualTo("1");
         assertThat(metrics()).contains("millrace_share_group_dead_letters_total{result=\"dropped\"} 0.0");
     }
 
@@ -118,7 +119,8 @@ class DeadLetterTopicTest {
         reject("validated", 1);
         Awaitility.await()
                 .atMost(PATIENCE)
-                .until(() -> metrics().contains("millrace_topic_schema_rejected_records_total{topic=\"dlq.validated\"}"));
+                .until(() ->
+                        metrics().contains("millrace_topic_schema_rejected_records_total{topic=\"dlq.validated\"}"));
 
         configure("dlq.validated", "confluent.value.schema.validation", "false");
 

@@ -97,6 +97,9 @@ public interface LogStore extends AutoCloseable {
     /** Lets tiered logs evict only what a guard confirms. */
     default void guardEvictions(Tiering.EvictionGuard guard) {}
 
+    /** Lets {@code retention.ms} spare the records of a hold, while a tenth of their volume is free. */
+    default void holdRetention(RetentionHold hold) {}
+
     /** Flushes all logs, writes the checkpoints, and stops all threads of the store. */
     @Override
     void close();

@@ -1,13 +1,5 @@
 package io.millrace.broker.admin;
 
-import org.apache.kafka.common.config.TopicConfig;
-import org.apache.kafka.common.config.ConfigResource;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
-import io.millrace.metadata.config.keys.ConfigValues;
-import io.millrace.protocol.TimeRetention;
-import java.util.HashMap;
-import java.util.Map;
 import io.millrace.broker.api.topics.PartitionLimits;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -15,17 +7,25 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopics.Kept;
 import io.millrace.metadata.InternalTopics;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.TeamRanges;
+import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.protocol.TimeRetention;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Restores a deleted topic. */
@@ -86,7 +86,9 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
         Optional<String> violation = PartitionLimits.check(
                         metadata.image(), Math.min(partitions, PartitionLimits.PER_REQUEST))
                 .or(() -> retentionRefusal(kept, request.retentionMs()))
-                .or(() -> isRenamed || request.retentionMs().isPresent() ? outsideRanges(kept, request) : Optional.empty());
+                .or(() -> isRenamed || request.retentionMs().isPresent()
+                        ? outsideRanges(kept, request)
+                        : Optional.empty());
         if (violation.isPresent()) {
             throw Errors.POLICY_VIOLATION.exception(violation.get());
         }
@@ -102,7 +104,8 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
     /** No record is newer than the deletion. If only some have expired, the topic is as it would be without the deletion. */
     private Optional<String> retentionRefusal(Kept kept, Optional<Long> chosenMs) {
         ConfigValues values = ranges.effective().topicValues(metadata.image(), kept.configs());
-        TimeRetention present = TimeRetention.of(key -> values.find(key).map(Object::toString).orElse(null));
+        TimeRetention present =
+                TimeRetention.of(key -> values.find(key).map(Object::toString).orElse(null));
         if (chosenMs.isPresent()) {
             long presentMs = values.longValue(TopicConfig.RETENTION_MS_CONFIG);
             return chosenMs.filter(ms -> ms != -1 && (presentMs < 0 || ms < presentMs))

@@ -9,7 +9,8 @@ import java.util.concurrent.atomic.LongAdder;
  * @param refused attempts after which records wait for an administrator
  * @param deleted offsets that the log deleted while a share group had not finished them. They get no letter
  */
-public record DeadLetterCounts(LongAdder written, LongAdder incomplete, LongAdder dropped, LongAdder refused, LongAdder deleted) {
+public record DeadLetterCounts(
+        LongAdder written, LongAdder incomplete, LongAdder dropped, LongAdder refused, LongAdder deleted) {
     public DeadLetterCounts() {
         this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
     }

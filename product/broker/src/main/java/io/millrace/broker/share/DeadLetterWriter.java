@@ -1,19 +1,19 @@
 package io.millrace.broker.share;
 
-import io.millrace.metadata.config.keys.GroupConfigs;
-import java.util.ArrayList;
 import io.millrace.broker.access.DeadLetterUser;
 import io.millrace.broker.share.DeadLetterBatches.Batch;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.delivery.DeadLetters;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.remote.read.DamagedRemoteRecordsException;
 import io.millrace.remote.read.RemoteUnavailableException;
 import io.millrace.replication.partition.Partition;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -144,7 +144,8 @@ record DeadLetterWriter(
      * @param shares whether letters may share a batch
      * @param refusals receives the reasons why records got no letter
      */
-    private void write(String topic, DeadLetters letters, Contents contents, boolean shares, List<String> refusals) throws IOException {
+    private void write(String topic, DeadLetters letters, Contents contents, boolean shares, List<String> refusals)
+            throws IOException {
         DeadLetterRecords records =
                 new DeadLetterRecords(key.groupId(), sourceTopic(), source, environment.reads(), letters, reasons);
         int bytesMax = Math.min(BATCH_BYTES_MAX, environment.maxMessageBytes().applyAsInt(topic));

@@ -1,7 +1,7 @@
 package io.millrace.broker.share;
 
-import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.Timestamps;
+import io.millrace.coordinator.group.share.HttpMembers;
 import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareState;
@@ -251,8 +251,7 @@ public final class SharePartition {
             if (closed || current == null) {
                 return ShareRecordCounts.NONE;
             }
-            LogPosition limit =
-                    partition.limit(isolation(environment.settings(key.groupId())));
+            LogPosition limit = partition.limit(isolation(environment.settings(key.groupId())));
             return new ShareRecordCounts(current.lockedCount(), current.waitingCount(limit.offset()));
         }
     }

@@ -1,9 +1,11 @@
 package io.millrace.broker.verdict;
 
+import com.google.common.math.LongMath;
 import io.millrace.broker.share.ShareGroupSettings;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.broker.verdict.Diagnosis.Mention;
 import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.storage.RetentionHold;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -52,19 +54,21 @@ public record QueueRetention(String group, Level level, String finding, String a
             String group, Map<String, String> groupConfig, TopicLimits jobs, long oldestMs) {
         List<QueueRetention> found = new ArrayList<>();
         long waitMs = ShareGroupSettings.totalWaitMs(groupConfig);
-        long keptMs = jobs.keptMs();
+        boolean isQueue = !letterTopic(groupConfig).isEmpty();
+        long keptMs = LongMath.saturatedAdd(jobs.keptMs(), isQueue ? RetentionHold.EXTRA_MS : 0);
         boolean outlastsTopic = waitMs > 0 && keptMs <= waitMs;
         long neededMs = Math.max(waitMs, oldestMs);
-        if (outlastsTopic || oldestMs > keptMs / 2) {
+        if (outlastsTopic || oldestMs > Math.min(jobs.keptMs(), keptMs / 2)) {
             found.add(new QueueRetention(
                     group,
                     Level.WARNING,
                     "A job of group " + group + (outlastsTopic ? " can wait " + waitMs : " has waited " + oldestMs)
                             + " ms, but topic " + jobs.name() + " deletes it after " + keptMs
-                            + " ms, without a dead letter.",
-                    "Keep it longer: " + jobs.setting("retention.ms=" + (neededMs + keptMs))));
+                            + " ms" + (isQueue ? " (earlier if its disk is 90 % full)" : "")
+                            + ", without a dead letter.",
+                    "Keep it longer: " + jobs.setting("retention.ms=" + (neededMs + jobs.keptMs()))));
         }
-        Level level = letterTopic(groupConfig).isEmpty() ? Level.HINT : Level.WARNING;
+        Level level = isQueue ? Level.WARNING : Level.HINT;
         found.addAll(ofOtherLimits(group, level, jobs, "unfinished jobs"));
         return found;
     }

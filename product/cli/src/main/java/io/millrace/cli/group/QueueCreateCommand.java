@@ -99,6 +99,11 @@ final class QueueCreateCommand extends AdminCommand {
     @Nullable
     String deadLetters;
 
+    @Option(
+            names = "--allow-loss",
+            description = "Accept topics whose settings can delete unfinished jobs or dead letters.")
+    boolean allowsLoss;
+
     @Override
     protected void run(Admin admin) {
         boolean isNew = !existsAsShareGroup(admin);
@@ -119,12 +124,15 @@ final class QueueCreateCommand extends AdminCommand {
         Optional<TopicLimits> jobs = Optional.ofNullable(topic).map(name -> limits(admin, name));
         List<QueueRetention> risks = new ArrayList<>();
         jobs.ifPresent(limits -> risks.addAll(QueueRetention.ofJobs(group, settings, limits, 0)));
+        if (allTopicNames(admin).contains(letters)) {
+            risks.addAll(QueueRetention.ofLetters(
+                    group, limits(admin, letters), jobs.stream().toList()));
+        }
+        requireConsent(risks, created);
         if (createForLetters(admin, letters, jobs)) {
             created.add(letters);
         } else {
             enable(admin, letters);
-            risks.addAll(QueueRetention.ofLetters(
-                    group, limits(admin, letters), jobs.stream().toList()));
         }
         Optional<String> leftBehind = deadLetters == null ? Optional.empty() : lettersLeftBehind(admin, letters);
         set(admin, resource, settings, false);
@@ -143,6 +151,16 @@ final class QueueCreateCommand extends AdminCommand {
         text.append("Try it: millrace consume " + Objects.requireNonNullElse(topic, "TOPIC") + " --share "
                 + UntrustedText.shellWord(group) + '\n');
         printTextOrJson(text.toString(), JsonText.object("group", group, "created", created, "config", settings));
+    }
+
+    private void requireConsent(List<QueueRetention> risks, List<String> created) {
+        if (!risks.isEmpty() && !allowsLoss) {
+            var text = new StringBuilder();
+            created.forEach(name -> text.append("Created topic " + name + ". "));
+            text.append("The group is not changed, because it could lose jobs.\n");
+            risks.forEach(risk -> text.append(risk.finding() + ' ' + risk.action() + '\n'));
+            throw CliException.failed(text + "Then run this command again. To accept the loss, add --allow-loss.");
+        }
     }
 
     /** Counts and redrives use only the present dead-letter topic of a group. */

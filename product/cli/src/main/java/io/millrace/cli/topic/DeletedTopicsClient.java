@@ -1,6 +1,5 @@
 package io.millrace.cli.topic;
 
-import java.util.Optional;
 import io.millrace.broker.activity.ActivityQuery.Subject;
 import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.broker.admin.FreeTopicOperation;
@@ -12,6 +11,7 @@ import io.millrace.cli.report.ActivityClient;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.migration.admin.AdminResponses;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +32,8 @@ public record DeletedTopicsClient(Admin admin) {
     }
 
     void restore(String topicId, String name, Optional<Long> retentionMs) {
-        AdminCommand.operations(admin).call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name, retentionMs));
+        AdminCommand.operations(admin)
+                .call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name, retentionMs));
     }
 
     /** A broker that is short of space frees a deleted topic by itself, and may have been faster. */

@@ -42,8 +42,9 @@ final class TopicDeleteCommand extends AdminCommand {
 
     @Option(
             names = "--now",
-            description = "Free the disk space at once, so that the topic cannot be restored. For a topic that is deleted already,"
-                    + " add --id.")
+            description =
+                    "Free the disk space at once, so that the topic cannot be restored. For a topic that is deleted already,"
+                            + " add --id.")
     boolean now;
 
     @Option(names = "--id", paramLabel = "ID", description = "With --now: free only the deleted topic with this id.")
@@ -162,7 +163,8 @@ final class TopicDeleteCommand extends AdminCommand {
                         + (kept.isEmpty()
                                 ? ", and no deleted topic had this name. List them with 'millrace topic list' and 'millrace topic deleted'."
                                 : ". To free a deleted topic of that name for good, run: millrace topic delete " + topic
-                                        + " --now --id=" + (kept.size() == 1 ? kept.iterator().next() : "ID")
+                                        + " --now --id="
+                                        + (kept.size() == 1 ? kept.iterator().next() : "ID")
                                         + "\n'millrace topic deleted " + topic + "' lists them."));
     }
 

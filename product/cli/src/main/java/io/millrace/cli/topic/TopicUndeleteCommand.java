@@ -1,11 +1,11 @@
 package io.millrace.cli.topic;
 
-import java.util.Optional;
 import io.millrace.broker.activity.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.system.Amounts;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartitionInfo;

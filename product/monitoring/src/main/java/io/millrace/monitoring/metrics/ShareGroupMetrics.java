@@ -35,7 +35,7 @@ record ShareGroupMetrics(SharePartitions partitions) implements MetricsSource {
         metrics.counter(
                 "millrace_share_group_dead_letters_total",
                 "Records for dead-letter topics: written, written without their contents (incomplete), or dropped."
- + " Also attempts to write them that the topic has refused.");
+                        + " Also attempts to write them that the topic has refused.");
         metrics.sample(letters.written().sum(), "result", "written");
         metrics.sample(letters.incomplete().sum(), "result", "incomplete");
         metrics.sample(letters.dropped().sum(), "result", "dropped");

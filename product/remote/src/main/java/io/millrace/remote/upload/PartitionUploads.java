@@ -128,7 +128,18 @@ final class PartitionUploads {
         int roundChangesBefore = roundChanges;
         return services.local
                 .submit(() -> plan(log, remote, committed.get(), settings))
+                .thenCompose(this::withHold)
                 .thenCompose(plan -> follow(plan, log, version, !isBusy && roundChanges == roundChangesBefore));
+    }
+
+    private CompletableFuture<UploadPlan> withHold(UploadPlan plan) {
+        if (!plan.hasExpiredRecords()) {
+            return CompletableFuture.completedFuture(plan);
+        }
+        CompletableFuture<Long> held = services.hold.heldFrom(partition.id());
+        return held.isDone()
+                ? CompletableFuture.completedFuture(plan.holding(held.join()))
+                : held.thenApplyAsync(plan::holding, services::execute);
     }
 
     /** Blocks. */

@@ -7,6 +7,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.remote.upload.UploadStatus.Failure;
 import io.millrace.remote.upload.UploadStatus.PartitionStatus;
+import io.millrace.storage.RetentionHold;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -43,6 +44,10 @@ public final class RemoteUploads implements MetadataLog.ImageListener, AutoClose
     /** Lets a discarded folder be deleted although older restore points are kept, if a test says that none refers to it. */
     public void releaseFoldersWith(Predicate<String> isReleased) {
         services.isReleased = isReleased;
+    }
+
+    public void holdRetention(RetentionHold hold) {
+        services.hold = hold;
     }
 
     @Override

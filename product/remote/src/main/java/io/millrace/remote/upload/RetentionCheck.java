@@ -1,6 +1,8 @@
 package io.millrace.remote.upload;
 
+import com.google.common.math.LongMath;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.RetentionHold;
 
 /** Applies {@code retention.ms} and {@code retention.bytes} to the segments of a log, the oldest first, as Kafka does. Single use. */
 final class RetentionCheck {
@@ -10,13 +12,15 @@ final class RetentionCheck {
     /**
      * @param expiredBeforeMs a segment whose records are all older is deleted
      * @param bytes -1 for no limit
+     * @param heldFrom as of {@link RetentionHold}
      */
-    record Limits(long expiredBeforeMs, long bytes) {
+    record Limits(long expiredBeforeMs, long bytes, long heldFrom) {
         static Limits of(LogConfig config, long nowMs) {
             boolean deletes = config.cleanup().deletes();
             return new Limits(
                     deletes && config.retentionMs() >= 0 ? nowMs - config.retentionMs() : Long.MIN_VALUE,
-                    deletes ? config.retentionBytes() : -1);
+                    deletes ? config.retentionBytes() : -1,
+                    RetentionHold.NOTHING);
         }
     }
 
@@ -27,8 +31,10 @@ final class RetentionCheck {
     }
 
     /** Returns whether the next segment is deleted. After a segment that is not, the answers have no meaning. */
-    boolean deletes(long sizeInBytes, long timestampMs) {
+    boolean deletes(long sizeInBytes, long timestampMs, long endOffset) {
+        long extraMs = endOffset > limits.heldFrom ? RetentionHold.EXTRA_MS : 0;
         remainingBytes -= sizeInBytes;
-        return timestampMs < limits.expiredBeforeMs || (limits.bytes >= 0 && remainingBytes >= limits.bytes);
+        return timestampMs < LongMath.saturatedSubtract(limits.expiredBeforeMs, extraMs)
+                || (limits.bytes >= 0 && remainingBytes >= limits.bytes);
     }
 }

@@ -69,9 +69,20 @@ record UploadPlan(
         return new RetentionCheck(retention, log.sizeInBytes() + bytesOf(pending));
     }
 
+    /** Whether retention can delete something in this plan, or in the round that follows it. */
+    boolean hasExpiredRecords() {
+        return hasExpired(remote) || deletedOffset > remote.startOffset() || expiredEnd() > logStartOffset;
+    }
+
+    UploadPlan holding(long heldFrom) {
+        var limits = new RetentionCheck.Limits(retention.expiredBeforeMs(), retention.bytes(), heldFrom);
+        return new UploadPlan(remote, deletedOffset, logStartOffset, pending, committed, tiering, limits, nowMs);
+    }
+
     boolean hasExpired(RemoteLog log) {
         RemoteLog.OldestSegment oldest = log.oldest();
-        return !log.isEmpty() && retentionFrom(log).deletes(oldest.sizeInBytes(), oldest.retentionTimestampMs());
+        return !log.isEmpty()
+                && retentionFrom(log).deletes(oldest.sizeInBytes(), oldest.retentionTimestampMs(), oldest.endOffset());
     }
 
     /** Returns the sealed segments that are still to be uploaded. */
@@ -105,12 +116,12 @@ record UploadPlan(
     /** Returns the end of the pending segments that retention deletes, or -1 if it keeps them all. */
     private long expiredEnd() {
         RetentionCheck check = retentionFrom(remote);
-        boolean deletesRemote = check.deletes(remote.sizeInBytes(), remote.maxTimestampMs());
+        boolean deletesRemote = check.deletes(remote.sizeInBytes(), remote.maxTimestampMs(), remote.endOffset());
         long end = -1;
         if (deletesRemote || remote.isEmpty() || deletedOffset >= remote.endOffset()) {
             for (LocalSegment segment : pending) {
                 if (segment.endOffset() > committed.highWatermark()
-                        || !check.deletes(segment.sizeInBytes(), segment.latestMs())) {
+                        || !check.deletes(segment.sizeInBytes(), segment.latestMs(), segment.endOffset())) {
                     break;
                 }
                 end = segment.endOffset();

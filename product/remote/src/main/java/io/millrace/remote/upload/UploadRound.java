@@ -109,7 +109,8 @@ final class UploadRound {
             remote = reader.startingAt(reader.firstMatching(
                             remote.startOffset(),
                             segment -> seen[0]++ == EXPIRED_SEGMENTS_MAX
-                                    || !retention.deletes(segment.sizeInBytes(), segment.retentionTimestampMs()))
+                                    || !retention.deletes(
+                                            segment.sizeInBytes(), segment.retentionTimestampMs(), segment.endOffset()))
                     .map(RemoteSegment::baseOffset)
                     .orElse(remote.endOffset()));
         }

@@ -8,6 +8,7 @@ import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.metadata.MetadataCommand.RemoteSweep;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.remote.RemoteSettings;
+import io.millrace.storage.RetentionHold;
 import io.millrace.system.CheckSchedule;
 import java.util.Collections;
 import java.util.List;
@@ -55,6 +56,9 @@ final class UploadServices {
 
     /** Tests whether no restore point refers to a discarded folder. Safe for any thread. */
     volatile Predicate<String> isReleased = _ -> false;
+
+    /** Safe for any thread. */
+    volatile RetentionHold hold = RetentionHold.NONE;
 
     private volatile boolean closed;
 

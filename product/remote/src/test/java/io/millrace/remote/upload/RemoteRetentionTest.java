@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.storage.LocalSegment;
+import io.millrace.storage.RetentionHold;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -95,7 +96,7 @@ class RemoteRetentionTest {
                         List.of(new LocalSegment(100, 110, 100, 5, false)),
                         new LeaderLog.Committed(110, 110),
                         new TopicTiering(true, false, -1, -1, 0, -1),
-                        new RetentionCheck.Limits(Long.MIN_VALUE, -1),
+                        new RetentionCheck.Limits(Long.MIN_VALUE, -1, RetentionHold.NOTHING),
                         10)
                 .next(TestCluster.settings(Long.MAX_VALUE, 1), "");
     }

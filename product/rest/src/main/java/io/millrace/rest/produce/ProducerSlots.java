@@ -45,9 +45,13 @@ final class ProducerSlots {
             .maximumSize(Runtime.getRuntime().maxMemory() / 256 / SEQUENCE_BYTES)
             .build();
 
-    private final Set<Runnable> idWaiters = new LinkedHashSet<>();
+    private final Set<Waiter> idWaiters = new LinkedHashSet<>();
     private @Nullable CompletableFuture<Long> nextId;
     private @Nullable CompletableFuture<?> idWait;
+
+    interface Waiter {
+        void wake();
+    }
 
     record Partition(Uuid topic, int index) {}
 
@@ -64,26 +68,26 @@ final class ProducerSlots {
         }
     }
 
-    private record Use(BitSet taken, Set<Runnable> waiters) {}
+    private record Use(BitSet taken, Set<Waiter> waiters) {}
 
     ProducerSlots(Supplier<CompletableFuture<Long>> producerIds, ScheduledExecutorService eventLoop) {
         this.producerIds = producerIds;
         this.eventLoop = eventLoop;
     }
 
-    /** Returns null if the batch has to wait. Then {@code wake} runs once, when it should ask again. */
+    /** Returns null if the batch has to wait. Then the waiter is woken once, when it should ask again. */
     @Nullable
-    Lease lease(Partition partition, Runnable wake) {
+    Lease lease(Partition partition, Waiter waiter) {
         Use use = uses.get(partition);
         var slot = new Slot(partition, use == null ? 0 : use.taken().nextClearBit(0));
         if (use != null && slot.number() == SLOTS_MAX) {
-            use.waiters().add(wake);
+            use.waiters().add(waiter);
             return null;
         }
         Sequence known = nextSequences.asMap().remove(slot);
         Sequence sequence = known == null ? newEpoch(slot.number()) : known;
         if (sequence == null) {
-            idWaiters.add(wake);
+            idWaiters.add(waiter);
             return null;
         }
         uses.computeIfAbsent(partition, _ -> new Use(new BitSet(), new LinkedHashSet<>()))
@@ -116,7 +120,9 @@ final class ProducerSlots {
 
     /** Frees a slot whose producer id a leader has rejected, because it knows a later epoch. */
     void discardWithId(Lease lease) {
-        lastEpochs.values().removeIf(last -> last.producerId() == lease.sequence().producerId());
+        lastEpochs
+                .values()
+                .removeIf(last -> last.producerId() == lease.sequence().producerId());
         discard(lease);
     }
 
@@ -150,9 +156,9 @@ final class ProducerSlots {
         return idWait.isCompletedExceptionally() ? Sequence.NONE : null;
     }
 
-    private static void wakeAll(Set<Runnable> waiters) {
-        List<Runnable> woken = new ArrayList<>(waiters);
+    private static void wakeAll(Set<Waiter> waiters) {
+        List<Waiter> woken = new ArrayList<>(waiters);
         waiters.clear();
-        woken.forEach(Runnable::run);
+        woken.forEach(Waiter::wake);
     }
 }

@@ -1,10 +1,9 @@
 package io.millrace.rest.produce;
 
-import io.millrace.rest.RestSources;
-import io.millrace.broker.api.transactions.ProducerIds;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 import static java.util.concurrent.CompletableFuture.failedFuture;
 
+import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpCall;
 import io.millrace.http.RequestGuard;
@@ -12,6 +11,7 @@ import io.millrace.metadata.InternalTopics;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
+import io.millrace.rest.RestSources;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;

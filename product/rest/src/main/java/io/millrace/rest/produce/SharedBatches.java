@@ -1,8 +1,5 @@
 package io.millrace.rest.produce;
 
-import io.millrace.rest.produce.ProducerSlots.Sequence;
-import io.millrace.rest.produce.ProducerSlots.Partition;
-import io.millrace.rest.produce.ProducerSlots.Lease;
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import io.millrace.metadata.ClusterImage;
@@ -11,6 +8,9 @@ import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.rest.FencingWatch;
 import io.millrace.rest.RestException;
+import io.millrace.rest.produce.ProducerSlots.Lease;
+import io.millrace.rest.produce.ProducerSlots.Partition;
+import io.millrace.rest.produce.ProducerSlots.Sequence;
 import io.millrace.rest.produce.RequestWrite.Part;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
@@ -82,14 +82,18 @@ final class SharedBatches {
         }
     }
 
-    private final class PartitionQueue {
+    private final class PartitionQueue implements ProducerSlots.Waiter {
         private final Target target;
         private final Queue<Part> waiting = new ArrayDeque<>();
-        private final Runnable wake = () -> schedule(this);
         private int inFlight;
 
         PartitionQueue(Target target) {
             this.target = target;
+        }
+
+        @Override
+        public void wake() {
+            schedule(this);
         }
 
         Batch take(Lease lease) {
@@ -135,7 +139,7 @@ final class SharedBatches {
         ready = new LinkedHashSet<>();
         List<Batch> batches = new ArrayList<>();
         for (PartitionQueue queue : flushed) {
-            Lease lease = slots.lease(new Partition(queue.target.topic(), queue.target.id()), queue.wake);
+            Lease lease = slots.lease(new Partition(queue.target.topic(), queue.target.id()), queue);
             if (lease != null) {
                 batches.add(queue.take(lease));
                 schedule(queue);

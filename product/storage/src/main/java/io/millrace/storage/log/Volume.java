@@ -381,6 +381,11 @@ public final class Volume {
         return remainingSpace.get() - bytes >= totalBytes / 10;
     }
 
+    /** Whether a tenth of the volume is free besides the reserve, as estimated from the last check. */
+    public boolean hasRoomToSpare() {
+        return mayPlanPreallocation(0);
+    }
+
     /** Whether so little is free that other logs may soon need the preallocated space. The distance to a tenth keeps logs from alternating. */
     public boolean needsPreallocatedSpace() {
         return remainingSpace.get() < totalBytes / 20;

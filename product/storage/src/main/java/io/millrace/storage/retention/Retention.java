@@ -1,6 +1,7 @@
 package io.millrace.storage.retention;
 
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.RetentionHold;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
@@ -28,19 +29,20 @@ final class Retention {
     /**
      * Deletes or evicts the segments of a log that are past their retention.
      *
+     * @param heldFrom as of {@link RetentionHold}
      * @param nextCheck receives the time at which the log needs its next check, unless it changes before
      */
-    static CompletableFuture<?> apply(SegmentedLog log, EvictionGuard guard, LongConsumer nextCheck) {
-        return apply(log, true, guard, nextCheck);
+    static CompletableFuture<?> apply(SegmentedLog log, long heldFrom, EvictionGuard guard, LongConsumer nextCheck) {
+        return apply(log, heldFrom, true, guard, nextCheck);
     }
 
     /** As {@link #apply}, for a tiered log whose remote range has changed. Starts no segment, which would be uploaded in turn. */
     static CompletableFuture<?> evict(SegmentedLog log, EvictionGuard guard) {
-        return apply(log, false, guard, _ -> {});
+        return apply(log, RetentionHold.NOTHING, false, guard, _ -> {});
     }
 
     private static CompletableFuture<?> apply(
-            SegmentedLog log, boolean mayRoll, EvictionGuard guard, LongConsumer nextCheck) {
+            SegmentedLog log, long heldFrom, boolean mayRoll, EvictionGuard guard, LongConsumer nextCheck) {
         LogState state = log.state();
         LogConfig config = state.config();
         long limit = state.retentionLimit();
@@ -70,8 +72,10 @@ final class Retention {
         if (config.tiering().enabled()) {
             return Eviction.apply(log, config, segments, ages, mayRoll, guard);
         }
-        long newStart =
-                RetentionRules.newStart(ages, config, start, limit, log.volume().expiryMs());
+        long expiryMs = log.volume().expiryMs();
+        long newStart = Math.max(
+                RetentionRules.newStart(ages, config, start, Math.min(limit, heldFrom), expiryMs),
+                RetentionRules.newStart(ages, config, start, limit, expiryMs - RetentionHold.EXTRA_MS));
         if (newStart == start) {
             return rollDueMs > log.volume().nowMs()
                     ? CompletableFuture.completedFuture(null)

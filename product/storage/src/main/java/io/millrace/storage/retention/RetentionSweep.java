@@ -3,6 +3,7 @@ package io.millrace.storage.retention;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStoreConfig;
+import io.millrace.storage.RetentionHold;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.directory.LogDirectory;
@@ -52,6 +53,7 @@ public final class RetentionSweep {
     private final Set<TopicIdPartition> unconfirmed = ConcurrentHashMap.newKeySet();
 
     private volatile EvictionGuard guard = EvictionGuard.NONE;
+    private volatile RetentionHold hold = RetentionHold.NONE;
 
     private record Evictable(Tiering tiering, long limitOffset) {}
 
@@ -63,6 +65,10 @@ public final class RetentionSweep {
 
     public void guardEvictions(EvictionGuard next) {
         guard = next;
+    }
+
+    public void holdRetention(RetentionHold next) {
+        hold = next;
     }
 
     private long confirmedEnd(TopicIdPartition partition, long startOffset, long endOffset) {
@@ -142,7 +148,13 @@ public final class RetentionSweep {
     }
 
     private CompletableFuture<?> apply(SegmentedLog log) {
-        return logged(log, Retention.apply(log, this::confirmedEnd, ms -> schedule.dueAt(log.partition(), ms)));
+        boolean mayHold = !log.config().tiering().enabled() && log.volume().hasRoomToSpare();
+        return logged(
+                log,
+                (mayHold ? hold : RetentionHold.NONE)
+                        .heldFrom(log.partition())
+                        .thenCompose(held -> Retention.apply(
+                                log, held, this::confirmedEnd, ms -> schedule.dueAt(log.partition(), ms))));
     }
 
     private static CompletableFuture<?> logged(SegmentedLog log, CompletableFuture<?> applied) {

@@ -11,6 +11,7 @@ import io.millrace.storage.LogStore;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
+import io.millrace.storage.RetentionHold;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.compact.LogCleaner;
 import io.millrace.storage.damage.CheckRunner;
@@ -319,6 +320,11 @@ public final class DiskLogStore implements LogStore {
     @Override
     public void guardEvictions(EvictionGuard guard) {
         retention.guardEvictions(guard);
+    }
+
+    @Override
+    public void holdRetention(RetentionHold hold) {
+        retention.holdRetention(hold);
     }
 
     /** Deletes what is past its retention, unless the last call is still at work. */

@@ -16,6 +16,7 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
+import io.millrace.storage.RetentionHold;
 import io.millrace.storage.TestConfigs;
 import io.millrace.storage.TestStore;
 import io.millrace.storage.Tiering;
@@ -30,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
@@ -90,6 +92,28 @@ class RetentionTest {
     private void applyRetention(DiskLogStore store) {
         store.applyRetention();
         workers.drain(random);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void sparesHeldRecordsUntilTheirTimeOrTheFreeSpaceEnds(boolean fillsDisk) throws Exception {
+        LogConfig config = TestConfigs.retention(250, 1_000, -1);
+        DiskLogStore store = open(config);
+        store.holdRetention(_ -> CompletableFuture.completedFuture(1L));
+        PartitionLog log = store.open(TestStore.EVENTS, config).join();
+        List.of(8_000, 8_000, 8_000, 10_000).forEach(timestamp -> append(log, timestamp));
+        applyRetention(store);
+        assertThat(log.logStartOffset()).isEqualTo(1);
+
+        if (fillsDisk) {
+            disk.capacity("data", disk.usedBytes("data") * 21 / 20);
+            store.tick();
+        } else {
+            nowMs += RetentionHold.EXTRA_MS;
+        }
+        applyRetention(store);
+
+        assertThat(log.logStartOffset()).isEqualTo(3);
     }
 
     @Test

@@ -101,7 +101,10 @@ class HttpFailoverIT {
                             "15000",
                             "share.auto.offset.reset",
                             "earliest"));
-            configure(cluster, "slow", Map.of("share.record.lock.duration.ms", "600000", "errors.deadletterqueue.topic.name", ""));
+            configure(
+                    cluster,
+                    "slow",
+                    Map.of("share.record.lock.duration.ms", "600000", "errors.deadletterqueue.topic.name", ""));
             String topic = brokers.createTopic("jobs", PARTITIONS, Map.of());
             openStream(browser, topic);
             var _ = sender.scheduleWithFixedDelay(() -> sendJobs(topic), 0, 400, TimeUnit.MILLISECONDS);
@@ -250,7 +253,9 @@ class HttpFailoverIT {
 
     private void verify(List<ConsumerRecord<String, String>> log, Browser browser, QueueWorkers workers)
             throws IOException {
-        assertThat(log.stream().map(ConsumerRecord::value)).containsAll(confirmed).doesNotHaveDuplicates();
+        assertThat(log.stream().map(ConsumerRecord::value))
+                .containsAll(confirmed)
+                .doesNotHaveDuplicates();
         assertThat(workers.done())
                 .as("the jobs of each key")
                 .isEqualTo(log.stream()

@@ -1,5 +1,6 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.broker.verdict.QueueRetention;
 import io.millrace.broker.verdict.QueueRetention.TopicLimits;
 import io.millrace.cli.apply.plan.Resources.QueueSpec;
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
@@ -53,6 +54,13 @@ final class QueuePlanner {
                 .filter(topic -> configAfter(topic).isEmpty())
                 .ifPresent(topic -> draft.problem(id, "Its topic " + topic + " does not exist. Add it to 'topics'."));
         QueueSpec present = draft.present.queues().getOrDefault(id.name(), new QueueSpec(Optional.empty(), Map.of()));
+        if (present.config().isEmpty() && wanted.deadLetters().isPresent()) {
+            wanted.topic().flatMap(this::limits).stream()
+                    .flatMap(jobs -> QueueRetention.ofJobs(id.name(), wanted.config(), jobs, 0).stream())
+                    .forEach(risk -> draft.problem(
+                            id,
+                            risk.finding() + " Change the topic, or leave out the queue's 'topic' to accept that."));
+        }
         boolean keepsLetters = present.deadLetters().equals(wanted.deadLetters());
         wanted.deadLetters().ifPresent(letters -> planLetters(id, wanted, letters, keepsLetters));
         SettingDiff<String> diff = SettingDiff.of(present.config(), wanted.config());
@@ -117,7 +125,11 @@ final class QueuePlanner {
     private Optional<TopicLimits> limits(String topic) {
         return configAfter(topic).map(own -> {
             Map<String, String> values = new HashMap<>();
-            for (String key : List.of(TopicConfig.RETENTION_MS_CONFIG, TopicConfig.CLEANUP_POLICY_CONFIG, TopicConfig.MAX_MESSAGE_BYTES_CONFIG)) {
+            for (String key : List.of(
+                    TopicConfig.RETENTION_MS_CONFIG,
+                    TopicConfig.RETENTION_BYTES_CONFIG,
+                    TopicConfig.CLEANUP_POLICY_CONFIG,
+                    TopicConfig.MAX_MESSAGE_BYTES_CONFIG)) {
                 topics.effective(own, key).ifPresent(value -> values.put(key, value));
             }
             return new TopicLimits(topic, values);

@@ -132,7 +132,7 @@ class ContinuousSqlTest {
         eventually(() -> assertThat(last.messages()).contains("Reading"));
         run(withShortIdle(first));
         String window =
-                "strftime(make_timestamp(epoch_ms(time) // 300000 * 300000000 + %d), '%%Y-%%m-%%dT%%H:%%M:%%SZ')";
+                "strftime(make_timestamp(epoch_ms(time) // 300000 * 300000000 + %d)::TIMESTAMP, '%%Y-%%m-%%dT%%H:%%M:%%SZ')";
         List<String> once = commands.run(
                         "sql --json",
                         "SELECT %s AS window_start, %s AS window_end, %s%s GROUP BY ALL"

@@ -118,6 +118,22 @@ class SqlCommandTest {
     }
 
     @Test
+    void printsAndWritesNothingIfTheAnswerCouldBeWrong(@TempDir Path directory) throws IOException {
+        commands.run(
+                "produce sales --file " + file("sales", "{\"price\":\"9.50\",\"error\":1}\n{\"price\":\"120.00\"}\n"));
+        String query = "SELECT max(value.price) AS highest FROM sales";
+        assertThat(commands.run(ExitCode.FAILED, "sql", query))
+                .contains("value.price::DOUBLE")
+                .doesNotContain("highest");
+        commands.run(ExitCode.FAILED, "sql -o " + directory.resolve("highest.csv"), query);
+        assertThat(directory).isEmptyDirectory();
+        assertThat(commands.run("sql --json --from 1", "SELECT count(value.error) n FROM sales"))
+                .contains("{\"n\":0}");
+        assertThat(commands.run(ExitCode.USAGE, "sql --from 1", "SELECT count(value.eror) FROM sales"))
+                .contains("has the field value.eror");
+    }
+
+    @Test
     void readsQueryFilesInUtf16() throws IOException {
         Path query = Files.writeString(files.resolve("wide.sql"), "SELECT 'é' a", StandardCharsets.UTF_16);
         assertThat(commands.run("sql --json --file " + query)).contains("{\"a\":\"é\"}");

@@ -12,7 +12,7 @@ final class AmbiguousSortKeys {
 
     private AmbiguousSortKeys() {}
 
-    static Stream<String> warnings(Query query, List<TopicTable> tables) {
+    static Stream<String> problems(Query query, List<TopicTable> tables) {
         return query.tree().findParents("select_list").stream()
                 .flatMap(select -> select.path("modifiers").findValues("column_names").stream()
                         .filter(path -> path.size() == 1)

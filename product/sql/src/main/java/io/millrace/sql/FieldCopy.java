@@ -157,17 +157,15 @@ final class FieldCopy {
 
     private void number(@Nullable Shape shape, DeclaredType.Kind declared) throws IOException {
         String text = json.getText();
-        copy.append(text.startsWith("+") ? text.substring(1) : text);
+        String quote = shape != null && shape.hasNumbersAsText() ? "\"" : ""; // DuckDB would print a DOUBLE
+        copy.append(quote)
+                .append(text.startsWith("+") ? text.substring(1) : text)
+                .append(quote);
         if (declared == DeclaredType.Kind.DOUBLE || !Character.isDigit(text.charAt(text.length() - 1))) {
             observe(shape, Traits.NUMBER | Traits.FLOATING, 0, 0);
             return;
         }
-        int traits = Traits.NUMBER
-                | switch (declared) {
-                    case DECIMAL -> Traits.EXACT | Traits.FRACTION;
-                    case NUMBER -> Traits.DECLARED_NUMBER;
-                    default -> 0;
-                };
+        int traits = Traits.NUMBER | (declared == DeclaredType.Kind.DECIMAL ? Traits.EXACT | Traits.FRACTION : 0);
         if (json.currentToken() == JsonToken.VALUE_NUMBER_INT) {
             int digits = text.length() - (text.startsWith("-") ? 1 : 0);
             if (digits > SAFE_INTEGER_DIGITS) {

@@ -92,8 +92,12 @@ final class FunctionCatalog {
                 .orElse("argument"));
     }
 
+    static boolean isUtc(Engine engine) {
+        return engine.texts("SELECT current_setting('TimeZone')").getFirst().endsWith("UTC");
+    }
+
     private static void defineUnlessUtc(Engine engine, String macro) {
-        if (!engine.texts("SELECT current_setting('TimeZone')").getFirst().endsWith("UTC")) {
+        if (!isUtc(engine)) {
             define(engine, macro);
         }
     }

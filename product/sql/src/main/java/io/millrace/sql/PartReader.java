@@ -20,10 +20,12 @@ import io.millrace.formats.schema.NamedBranch;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.sql.syntax.FieldRoles;
+import io.millrace.sql.text.ComparedField;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,7 +33,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -54,6 +55,7 @@ final class PartReader {
     private final Decoding chosen;
     private final Shape shape;
     private final boolean infersTypes;
+    private final SeenSchemas seen = new SeenSchemas();
     private int widenings;
 
     /** @param use if it does not use this part, the reader gives all fields under their own names, and infers nothing */
@@ -61,7 +63,7 @@ final class PartReader {
         this(part, decoding, use, _ -> false);
     }
 
-    /** @param isCompared names the fields whose texts it examines for {@link #warnOfUses} */
+    /** @param isCompared names the fields whose texts it examines for {@link #comparedFields} */
     PartReader(RecordPart part, RecordDecoding decoding, TableUse use, Predicate<String> isCompared) {
         this.topic = use.topic();
         this.infersTypes = use.uses(part.label());
@@ -91,10 +93,29 @@ final class PartReader {
         return shape.type(typing, _ -> {});
     }
 
-    /** Describes what the query's use of the fields has changed in their types, and the texts whose order can be wrong. */
-    synchronized void warnOfUses(Shape.Typing typing, Supplier<FieldRoles> roles, Consumer<String> warnings) {
+    /** Changes whenever records that were read earlier may have got further defaults. */
+    int schemaChanges() {
+        return seen.changes();
+    }
+
+    boolean examinesTexts() {
+        return shape.examinesTexts();
+    }
+
+    synchronized List<ComparedField> comparedFields() {
+        return shape.comparedFields(topic).toList();
+    }
+
+    /** Returns the paths of the fields that the query reads, but that no record has, and no schema of a record declares. */
+    synchronized List<String> missingFields(FieldRoles roles) {
+        List<String> paths = new ArrayList<>();
+        shape.findMissingFields(seen.types(), roles, paths::add);
+        return paths;
+    }
+
+    /** Describes what the query's use of the fields has changed in their types. */
+    synchronized void warnOfUses(Shape.Typing typing, Consumer<String> warnings) {
         shape.type(typing, withTopic(warnings));
-        shape.warnOfTextOrder(roles, withTopic(warnings));
     }
 
     private Consumer<String> withTopic(Consumer<String> warnings) {
@@ -103,7 +124,12 @@ final class PartReader {
 
     synchronized void warnings(WarningKind kind, Consumer<String> warnings) {
         if (kind == WarningKind.MISSING_FIELD) {
-            shape.warnOfMissingFields(withTopic(warnings));
+            missingFields(FieldRoles.NONE)
+                    .forEach(
+                            path -> withTopic(warnings)
+                                    .accept(
+                                            path
+                                                    + " is NULL, because no record that was read has this field. Names of fields are case-sensitive."));
         } else {
             shape.warnOfTypes(withTopic(warnings));
         }
@@ -152,15 +178,16 @@ final class PartReader {
         if (isGuess || decoded.content() instanceof byte[]) {
             return binary(decoded.content() instanceof byte[] content ? content : bytes, record);
         }
+        SeenSchemas.Version version = version(decoded);
         var text = new ByteArrayOutputStream();
         try (var json = JSON.createGenerator(text)) {
             if (decoded.format().startsWith(DecodedBytes.JSON)) {
                 decoded.writeContent(ByteBuffer.wrap(bytes), json);
             } else {
-                json.writePOJO(withoutBranchNames(decoded.content()));
+                json.writePOJO(version.withDefaults(withoutBranchNames(decoded.content())));
             }
         }
-        return copy(text.toByteArray(), declaredType(decoded), record);
+        return copy(text.toByteArray(), version, record);
     }
 
     private synchronized String binary(byte[] bytes, ConsumerRecord<byte[], byte[]> record)
@@ -175,7 +202,7 @@ final class PartReader {
         return '"' + Base64.getEncoder().encodeToString(bytes) + '"';
     }
 
-    private static @Nullable Object withoutBranchNames(@Nullable Object content) {
+    static @Nullable Object withoutBranchNames(@Nullable Object content) {
         return switch (content) {
             case NamedBranch branch -> withoutBranchNames(branch.isRecord() ? branch.asObject() : branch.value());
             case Map<?, ?> map -> {
@@ -189,14 +216,16 @@ final class PartReader {
         };
     }
 
-    private DeclaredType declaredType(DecodedBytes decoded)
+    private SeenSchemas.Version version(DecodedBytes decoded)
             throws IOException, InvalidSchemaException, SchemaMismatchException {
         SchemaCache schemas = decoding.schemas();
         SchemaId id = decoded.schemaId();
         ParsedSchema schema = schemas == null || id == null || chosen != Decoding.AUTO
                 ? null
                 : schemas.find(id).orElse(null);
-        return schema == null ? DeclaredType.NONE : schema.declaredType(schema.messageIndexes(decoded.message()));
+        return schema == null || id == null || !infersTypes
+                ? SeenSchemas.Version.NONE
+                : seen.add(id, schema, decoded.message());
     }
 
     /** Widens the type only after the whole value has been parsed, so that a skipped record does not change it. */

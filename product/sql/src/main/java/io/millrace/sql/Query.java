@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.formats.schema.JsonProblems;
+import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
@@ -63,6 +64,21 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
                 ? " Write " + SqlText.identifier(Objects.requireNonNullElse(name.group(1), "offset"))
                         + " with double quotes."
                 : "";
+    }
+
+    /** Returns this query with DOUBLE for the fractions whose field it does not name. Then fewer records differ in their types. */
+    public Query withDecimalsOnlyWhereNamed() {
+        String words = SyntaxNodes.lower(text);
+        return new Query(
+                text,
+                tree,
+                tables.stream()
+                        .map(use -> new TableUse(
+                                use.topic(),
+                                use.latest(),
+                                use.paths(),
+                                name -> words.contains(SyntaxNodes.lower(name))))
+                        .toList());
     }
 
     public List<String> topics() {

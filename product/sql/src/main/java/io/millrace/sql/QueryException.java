@@ -45,6 +45,10 @@ public final class QueryException extends RuntimeException {
         return kind == Kind.INVALID || kind == Kind.MISTYPED;
     }
 
+    boolean concernsDecimal() {
+        return dependsOnRecords() && String.valueOf(getMessage()).contains("DECIMAL");
+    }
+
     /** Returns true if the query could succeed on other records. */
     public boolean dependsOnRecords() {
         return kind == Kind.MISTYPED || kind == Kind.BAD_VALUE || kind == Kind.UNDECODABLE;

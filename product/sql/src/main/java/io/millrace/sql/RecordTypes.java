@@ -187,7 +187,8 @@ public final class RecordTypes {
             StringBuilder types = new StringBuilder();
             List<String> warnings = new ArrayList<>();
             for (PartReader reader : fresh) {
-                types.append(reader.type(Shape.Typing.of("NULL"))).append(';');
+                types.append(reader.type(Shape.Typing.of("NULL", use.prefersDecimal())))
+                        .append(';');
                 reader.warnings(WarningKind.UNEXPECTED_TYPE, warnings::add);
             }
             return new Typed(types.toString(), warnings.isEmpty() ? row : null);

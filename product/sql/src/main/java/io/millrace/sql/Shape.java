@@ -1,8 +1,10 @@
 package io.millrace.sql;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
+import io.millrace.formats.schema.DeclaredType;
 import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.FieldRoles.Role;
+import io.millrace.sql.text.ComparedField;
 import io.millrace.sql.text.TextContents;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -15,7 +17,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -37,10 +38,11 @@ final class Shape {
      * @param unknown the type of fields that have had no value, and have no role
      * @param roles give types to absent fields, and add the nested fields that the query reads
      * @param allowsText a field that the query uses as text becomes text, as it would beside a record that has text there
+     * @param prefersDecimal tests the name of a field with short fractions, which is otherwise a DOUBLE
      */
-    record Typing(String unknown, FieldRoles roles, boolean allowsText) {
-        static Typing of(String unknown) {
-            return new Typing(unknown, FieldRoles.NONE, false);
+    record Typing(String unknown, FieldRoles roles, boolean allowsText, Predicate<String> prefersDecimal) {
+        static Typing of(String unknown, Predicate<String> prefersDecimal) {
+            return new Typing(unknown, FieldRoles.NONE, false, prefersDecimal);
         }
     }
 
@@ -121,6 +123,10 @@ final class Shape {
         return Traits.isMixed(traits) || Traits.has(traits, Traits.WIDE);
     }
 
+    boolean hasNumbersAsText() {
+        return Traits.isMixed(traits) || Traits.fitsOnlyText(traits, wholeDigits, scale);
+    }
+
     /** Fields that the query does not name go into {@link #OTHER_FIELDS}. */
     boolean hasOtherFields() {
         return hasOtherFields;
@@ -135,6 +141,11 @@ final class Shape {
         if (texts != null) {
             texts.add(text);
         }
+    }
+
+    /** Returns true if {@link #examine} needs the strings of this field, or of one within it. */
+    boolean examinesTexts() {
+        return (texts != null && Traits.has(traits, Traits.TEXT)) || children().anyMatch(Shape::examinesTexts);
     }
 
     String jsonLabel() {
@@ -297,7 +308,8 @@ final class Shape {
         }
         return kind == 0
                 ? absentType(ownName(), isElement(), typing, Set.of())
-                : Traits.scalarType(traits, wholeDigits, scale);
+                : Traits.scalarType(
+                        traits, wholeDigits, scale, typing.prefersDecimal().test(ownName()));
     }
 
     private boolean isElement() {
@@ -366,12 +378,31 @@ final class Shape {
         return isList && !isElement ? type + "[]" : type;
     }
 
-    /** @param roles is asked only if a field has numbers or times in its text */
-    void warnOfTextOrder(Supplier<FieldRoles> roles, Consumer<String> warnings) {
-        if ((traits & Traits.KINDS) == Traits.TEXT && texts != null) {
-            texts.warning(path(), ownName(), roles).ifPresent(warnings);
+    /** Returns this field and those within it, as far as the query may compare them. */
+    Stream<ComparedField> comparedFields(String topic) {
+        Stream<ComparedField> nested = children().flatMap(child -> child.comparedFields(topic));
+        if (texts == null) {
+            return nested;
         }
-        children().forEach(child -> child.warnOfTextOrder(roles, warnings));
+        String mixture = mixture();
+        boolean mixesFractions = !mixture.isEmpty() && (traits & (Traits.FRACTION | Traits.FLOATING)) != 0;
+        TextContents contents = isText() || Traits.has(traits, Traits.TEXT) ? texts : new TextContents();
+        return Stream.concat(
+                Stream.of(new ComparedField(topic, path(), isColumn(), contents, mixture, mixesFractions)), nested);
+    }
+
+    private boolean isColumn() {
+        return parent == null || isNamed || parent.isExpanded || (isElement() && parent.isColumn());
+    }
+
+    /** Describes the numbers or times that have the type of text. */
+    private String mixture() {
+        if (Traits.isMixed(traits)) {
+            return (traits & Traits.ORDERED_KINDS) == 0 ? "" : Traits.describe(traits) + " (see " + firstConflict + ')';
+        }
+        return Traits.fitsOnlyText(traits, wholeDigits, scale)
+                ? Traits.describe(traits) + " whose digits no other type holds"
+                : "";
     }
 
     /** Describes each type that the user may not expect. */
@@ -388,13 +419,10 @@ final class Shape {
         if (Traits.has(traits, Traits.WIDE)) {
             warnings.accept(path() + " is JSON text, because it has too many different fields.");
         } else if (Traits.isMixed(traits)) {
-            warnings.accept(path() + " is compared and sorted as text, because it has " + Traits.describe(traits)
-                    + " (see " + firstConflict + "). TRY_CAST converts it.");
-        } else if (Traits.has(traits, Traits.EXACT)
-                && type(Typing.of(""), warnings).equals("DOUBLE")) {
-            warnings.accept(path() + " is rounded to DOUBLE, because no DECIMAL holds all its numbers.");
-        } else if (Traits.has(traits, Traits.NANOSECONDS | Traits.DISTANT)) {
-            warnings.accept(path() + " is truncated to microseconds, because it has years before 1678 or after 2261.");
+            warnings.accept(path() + " is text, because it has " + Traits.describe(traits) + " (see " + firstConflict
+                    + "). TRY_CAST converts it.");
+        } else if (Traits.fitsOnlyText(traits, wholeDigits, scale)) {
+            warnings.accept(path() + " is text, because it has " + mixture() + '.');
         } else if (traits != 0) {
             fields.forEach((original, field) -> {
                 if (!original.equals(field.name)) {
@@ -406,17 +434,37 @@ final class Shape {
         }
     }
 
-    void warnOfMissingFields(Consumer<String> warnings) {
-        if (traits == 0 || isText()) {
+    /**
+     * Finds the fields that the query reads from objects, but that none of these objects has, and no schema declares.
+     *
+     * @param roles name the fields that the query reads from elements of lists
+     */
+    void findMissingFields(List<DeclaredType> schemas, FieldRoles roles, Consumer<String> paths) {
+        if (isText()) {
             return;
         }
-        for (Shape field : fields.values()) {
-            if (field.traits == 0 && !Traits.has(traits, Traits.MAP)) {
-                warnings.accept(
-                        field.path()
-                                + " is NULL, because no record that was read has this field. Names of fields are case-sensitive.");
+        if ((traits & (Traits.OBJECT | Traits.WITHOUT_FIELDS)) != 0) {
+            Predicate<String> isDeclared = field -> schemas.stream().anyMatch(schema -> schema.declares(field));
+            fields.values().stream()
+                    .filter(field -> field.traits == 0 && !isDeclared.test(field.name))
+                    .forEach(field -> paths.accept(field.path()));
+            if (parent != null && !hasNamedFields && !fields.isEmpty()) {
+                roles.nestedFields(ownName()).stream()
+                        .filter(field -> !hasName(field)
+                                && roles.spellings(field).stream().noneMatch(isDeclared))
+                        .forEach(field -> paths.accept(path() + '.' + field));
             }
         }
-        children().forEach(child -> child.warnOfMissingFields(warnings));
+        fields.forEach((original, field) -> field.findMissingFields(
+                schemas.stream().map(schema -> schema.field(original)).toList(), roles, paths));
+        Shape items = element;
+        if (items != null) {
+            items.findMissingFields(
+                    schemas.stream()
+                            .map(schema -> Traits.has(traits, Traits.MAP) ? schema.field("") : schema.element())
+                            .toList(),
+                    roles,
+                    paths);
+        }
     }
 }

@@ -2,14 +2,16 @@ package io.millrace.sql;
 
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * A topic that a query reads.
  *
  * @param latest only the latest record of each key
  * @param paths the used keys, values and fields of them. Each starts with a column in lower case
+ * @param prefersDecimal tests the name of a field with short fractions, which is otherwise a DOUBLE
  */
-public record TableUse(String topic, boolean latest, Set<List<String>> paths) {
+public record TableUse(String topic, boolean latest, Set<List<String>> paths, Predicate<String> prefersDecimal) {
     /** The step of a path from a list to its elements. */
     static final String ELEMENT = "[]";
 
@@ -17,6 +19,10 @@ public record TableUse(String topic, boolean latest, Set<List<String>> paths) {
     static final String ALL_FIELDS = "\0*";
 
     static final String LATEST_SCHEMA = "latest";
+
+    public TableUse(String topic, boolean latest, Set<List<String>> paths) {
+        this(topic, latest, paths, _ -> true);
+    }
 
     public boolean uses(String column) {
         return paths.stream().anyMatch(path -> path.getFirst().equalsIgnoreCase(column));

@@ -3,6 +3,7 @@ package io.millrace.sql;
 import com.google.common.base.Suppliers;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.sql.syntax.FieldRoles;
+import io.millrace.sql.syntax.Signatures;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -31,26 +32,34 @@ public final class TopicQuery {
 
     private final Query query;
     private final List<TopicTable> tables;
-    private final TextRounding textRounding;
+    private final AnswerChecks checks;
+    private final MissingFields missingFields;
     private final Supplier<FieldRoles> roles;
-    private List<String> roundingWarnings = List.of();
 
     /** @param skipsUndecodable otherwise such a record fails the query */
     public TopicQuery(Engine engine, Query query, RecordDecoding decoding, boolean skipsUndecodable) {
         this.query = query;
-        this.textRounding = new TextRounding(engine, query);
-        this.roles = Suppliers.memoize(() -> new FieldRoles(query.tree(), FunctionCatalog.signatures(engine, query)));
+        Supplier<Signatures> signatures = Suppliers.memoize(() -> FunctionCatalog.signatures(engine, query));
+        this.roles = Suppliers.memoize(() -> new FieldRoles(query.tree(), signatures.get()));
         FunctionCatalog.correctOverloads(engine, query);
         int threads = Collections.disjoint(ORDERED, query.tree().findValuesAsText("function_name")) ? THREADS_MAX : 1;
         tables = query.tables().stream()
                 .map(use -> new TopicTable(engine, use, decoding, skipsUndecodable, threads, query.tree()))
                 .toList();
+        checks = new AnswerChecks(engine, query, tables, signatures);
+        missingFields = new MissingFields(query, tables);
+    }
+
+    /** Lets {@link #run} accept a field that its own records lack, if one of these has it. They are read only in that case. */
+    public void acceptFieldsOf(Function<TableUse, RecordSource> sources) {
+        missingFields.alsoLookIn(sources);
     }
 
     /**
      * Runs statements with the types of the first records, and again whenever a later record needs wider types.
      *
      * @param work reads {@link Query#relation}. It must replace the effects of its previous attempt
+     * @throws QueryException also after the work, if its result can be wrong. So the work must not publish the result
      */
     public void run(Function<TableUse, RecordSource> sources, Runnable work) {
         long sample = query.describesTypes() ? Long.MAX_VALUE : SAMPLE_RECORDS;
@@ -60,20 +69,25 @@ public final class TopicQuery {
             try {
                 attempt(work);
                 inferUnreadTables();
-                if (!isOutdated()) {
-                    // A late record can give text to a field without values, which leaves the view unchanged.
-                    roundingWarnings = textRounding.check(tables, () -> {});
-                    return;
-                }
             } catch (QueryException e) {
                 tables.forEach(TopicTable::rethrowFailure);
+                avoidDecimals(e);
                 while (!isOutdated() && mayDependOnTypes(e) && !tables.stream().allMatch(TopicTable::isComplete)) {
                     sample = Math.max(sample, TopicScan.CHUNK_ROWS) * TopicTable.GROWTH;
                     infer(sample);
                 }
                 if (!isOutdated()) {
+                    if (mayDependOnTypes(e)) {
+                        missingFields.require();
+                    }
                     adaptTypesOrThrow(e, false);
                 }
+                continue;
+            }
+            missingFields.require();
+            if (!isOutdated()) {
+                checks.requireRightComparisons();
+                return;
             }
         }
     }
@@ -90,12 +104,14 @@ public final class TopicQuery {
         while (true) {
             try {
                 attempt(work);
-                return;
+                break;
             } catch (QueryException e) {
                 tables.forEach(TopicTable::rethrowFailure);
+                avoidDecimals(e);
                 adaptTypesOrThrow(e, true);
             }
         }
+        checks.requireRightComparisons();
     }
 
     /** Identifies the types with which the work runs. */
@@ -113,6 +129,14 @@ public final class TopicQuery {
         }
     }
 
+    /** DuckDB rounds or overflows in some expressions with decimals, and not with DOUBLE. A query with a sum keeps the decimals, and its failure. */
+    private void avoidDecimals(QueryException failure) {
+        boolean hasSum = query.tree().findValuesAsText("function_name").stream().anyMatch(name -> name.endsWith("sum"));
+        if (!hasSum && !isOutdated() && failure.concernsDecimal()) {
+            tables.forEach(TopicTable::useDoubles);
+        }
+    }
+
     /** Makes the types of the next run depend only on its own records. */
     public void forgetTypes() {
         tables.forEach(TopicTable::forgetTypes);
@@ -121,7 +145,7 @@ public final class TopicQuery {
     private void attempt(Runnable work) {
         try {
             tables.forEach(TopicTable::bind);
-            roundingWarnings = textRounding.check(tables, work);
+            checks.runWithoutRounding(work);
             tables.forEach(TopicTable::rethrowFailure);
         } finally {
             tables.forEach(TopicTable::closeScans);
@@ -166,9 +190,7 @@ public final class TopicQuery {
         for (WarningKind kind : kinds) {
             tables.forEach(table -> table.warnings(kind, warnings::add));
             if (kind == WarningKind.UNEXPECTED_TYPE) {
-                warnings.addAll(roundingWarnings);
-                AmbiguousSortKeys.warnings(query, tables).forEach(warnings::add);
-                tables.forEach(table -> table.warnOfUses(roles, warnings::add));
+                tables.forEach(table -> table.warnOfUses(warnings::add));
             }
         }
         return List.copyOf(warnings);

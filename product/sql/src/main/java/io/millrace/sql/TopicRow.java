@@ -2,7 +2,11 @@ package io.millrace.sql;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.nio.ByteBuffer;
+import java.nio.CharBuffer;
+import java.nio.charset.CharsetDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 import java.util.List;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.duckdb.DuckDBColumnType;
@@ -19,6 +23,9 @@ record TopicRow(
         @Nullable String key,
         @Nullable String value,
         boolean skipped) {
+    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+    private static final HexFormat HEX = HexFormat.of().withUpperCase();
+
     /** The columns of {@link TopicFunction}. */
     enum Column {
         RECORD_OFFSET(DuckDBColumnType.BIGINT),
@@ -72,7 +79,26 @@ record TopicRow(
         return headers.isEmpty() ? "{}" : headers.toString();
     }
 
+    /** A byte that is not part of a character becomes an escape with its two hex digits. So different bytes stay different, and the text around them can be searched. */
     private static @Nullable String utf8(byte @Nullable [] bytes) {
-        return bytes == null ? null : new String(bytes, StandardCharsets.UTF_8);
+        if (bytes == null) {
+            return null;
+        }
+        String lenient = new String(bytes, StandardCharsets.UTF_8);
+        if (lenient.indexOf(REPLACEMENT_CHARACTER) < 0) {
+            return lenient;
+        }
+        CharsetDecoder decoder = StandardCharsets.UTF_8.newDecoder();
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        CharBuffer piece = CharBuffer.allocate(bytes.length);
+        var text = new StringBuilder();
+        while (in.hasRemaining()) {
+            boolean isInvalid = decoder.decode(in, piece.clear(), true).isError();
+            text.append(piece.flip());
+            if (isInvalid) {
+                HEX.toHexDigits(text.append("\\x"), in.get());
+            }
+        }
+        return text.toString();
     }
 }

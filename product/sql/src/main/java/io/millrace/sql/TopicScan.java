@@ -35,7 +35,10 @@ final class TopicScan implements AutoCloseable {
     List<TopicRow> next() {
         List<ConsumerRecord<byte[], byte[]>> records = fetch();
         List<TopicRow> rows = new ArrayList<>(records.size());
-        records.forEach(record -> rows.add(decode(record)));
+        boolean decodesAgain = !records.isEmpty()
+                && records.getLast() instanceof DecodedRecord
+                && readers.stream().anyMatch(PartReader::examinesTexts);
+        records.forEach(record -> rows.add(decode(decodesAgain ? DecodedRecord.original(record) : record)));
         return rows;
     }
 

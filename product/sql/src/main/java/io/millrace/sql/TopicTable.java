@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Throwables;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
+import io.millrace.sql.syntax.Comparisons;
 import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.TextLookup;
-import io.millrace.sql.text.LookupSamples;
+import io.millrace.sql.text.ComparedField;
+import io.millrace.sql.text.LookupTexts;
 import java.io.Serial;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,7 +19,6 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -41,9 +42,11 @@ final class TopicTable {
     private final AtomicReference<@Nullable Throwable> failure = new AtomicReference<>();
     private volatile RecordSource source = RecordSource.of(List.of());
     private volatile List<PartReader> readers = List.of();
-    private volatile LookupSamples samples = new LookupSamples(List.of());
+    private volatile LookupTexts lookedUp = new LookupTexts(List.of());
     private volatile String view = "";
-    private volatile Shape.Typing completeTyping = Shape.Typing.of(UNTYPED);
+    private volatile FieldRoles roles = FieldRoles.NONE;
+    private volatile boolean allowsText;
+    private volatile boolean usesDoubles;
 
     /** The types cover all records of the source. */
     private volatile boolean complete;
@@ -64,7 +67,7 @@ final class TopicTable {
             boolean skipsUndecodable,
             int threadsMax,
             JsonNode tree) {
-        this.isCompared = FieldRoles.mayBeCompared(tree);
+        this.isCompared = Comparisons.mayDependOnText(tree);
         this.lookups = TextLookup.allOf(tree).stream()
                 .filter(lookup -> isCompared.test(lookup.text()))
                 .toList();
@@ -81,7 +84,11 @@ final class TopicTable {
     }
 
     void forgetTypes() {
-        readers = Stream.of(RecordPart.values())
+        readers = newReaders();
+    }
+
+    private List<PartReader> newReaders() {
+        return Stream.of(RecordPart.values())
                 .filter(part -> use.uses(part.label()))
                 .map(part -> new PartReader(part, decoding, use, isCompared))
                 .toList();
@@ -89,16 +96,30 @@ final class TopicTable {
 
     void start(Function<TableUse, RecordSource> sources) {
         source = sources.apply(use);
-        samples = new LookupSamples(lookups);
+        lookedUp = new LookupTexts(lookups);
         scans.clear();
         failure.set(null);
         complete = readers.isEmpty();
-        completeTyping = Shape.Typing.of(UNTYPED);
+        adaptTo(FieldRoles.NONE, false);
+        usesDoubles = false;
     }
 
     /** Lets the query's use of the fields decide what the records leave open, until the next start. */
     void adaptTo(FieldRoles roles, boolean allowsText) {
-        completeTyping = new Shape.Typing(UNTYPED, roles, allowsText);
+        this.roles = roles;
+        this.allowsText = allowsText;
+    }
+
+    /** Makes all fractions that a DOUBLE holds DOUBLE, until the next start. */
+    void useDoubles() {
+        usesDoubles = true;
+    }
+
+    private Shape.Typing typing() {
+        Predicate<String> prefersDecimal = usesDoubles ? _ -> false : use.prefersDecimal();
+        return complete
+                ? new Shape.Typing(UNTYPED, roles, allowsText, prefersDecimal)
+                : Shape.Typing.of("VARCHAR", prefersDecimal);
     }
 
     /** Widens the types to fit the first records. */
@@ -142,11 +163,7 @@ final class TopicTable {
     }
 
     String viewText() {
-        return viewText(complete);
-    }
-
-    String viewText(boolean asComplete) {
-        Shape.Typing typing = asComplete ? completeTyping : Shape.Typing.of("VARCHAR");
+        Shape.Typing typing = typing();
         List<String> columns = new ArrayList<>();
         for (PartReader reader : readers) {
             String name = reader.part().label();
@@ -159,7 +176,9 @@ final class TopicTable {
         Stream.of("key", "value")
                 .filter(part -> use.uses(part + "Text"))
                 .forEach(part -> columns.add(part + "_text AS " + part + "Text"));
-        return "CREATE OR REPLACE VIEW " + use.viewName() + " AS SELECT " + String.join(", ", columns) + " FROM "
+        // The comment makes the rows of an attempt outdated if they lack the defaults of a newer schema.
+        return "/* " + readers.stream().mapToInt(PartReader::schemaChanges).sum() + " */ CREATE OR REPLACE VIEW "
+                + use.viewName() + " AS SELECT " + String.join(", ", columns) + " FROM "
                 + (use.latest() ? latestRecords() : function + "()");
     }
 
@@ -192,16 +211,20 @@ final class TopicTable {
             }
             boolean skippedAny = !use.latest() && rows.removeIf(TopicRow::skipped);
             if (!skippedAny || !rows.isEmpty()) {
-                rows.stream().takeWhile(_ -> samples.hasRoom()).forEach(this::sample);
+                if (!lookedUp.isEmpty()) {
+                    rows.forEach(this::lookUp);
+                }
                 return rows;
             }
         }
     }
 
-    private void sample(TopicRow row) {
-        samples.add(row.text(use.uses("keyText") ? TopicRow.Column.KEY_TEXT : TopicRow.Column.KEY_JSON));
-        samples.add(row.text(use.uses("valueText") ? TopicRow.Column.VALUE_TEXT : TopicRow.Column.VALUE_JSON));
-        samples.add(row.text(TopicRow.Column.HEADERS_JSON));
+    private void lookUp(TopicRow row) {
+        lookedUp.add(row.key());
+        lookedUp.add(row.value());
+        lookedUp.add(use.uses("keyText") ? row.text(TopicRow.Column.KEY_TEXT) : null);
+        lookedUp.add(use.uses("valueText") ? row.text(TopicRow.Column.VALUE_TEXT) : null);
+        lookedUp.add(row.text(TopicRow.Column.HEADERS_JSON));
     }
 
     void failed(Throwable cause) {
@@ -247,9 +270,40 @@ final class TopicTable {
         return scans.stream().mapToLong(TopicScan::skipped).max().orElse(0);
     }
 
-    void warnOfUses(Supplier<FieldRoles> roles, Consumer<String> warnings) {
-        readers.forEach(reader -> reader.warnOfUses(completeTyping, roles, warnings));
-        samples.warn(roles, text -> warnings.accept("In topic '" + use.topic() + "', " + text));
+    String topic() {
+        return use.topic();
+    }
+
+    Stream<ComparedField> comparedFields() {
+        return Stream.concat(
+                readers.stream().flatMap(reader -> reader.comparedFields().stream()), lookedUp.fields(use.topic()));
+    }
+
+    /** Returns the paths of the fields that none of the records so far has. */
+    List<String> missingFields() {
+        return readers.stream()
+                .flatMap(reader -> reader.missingFields(roles).stream())
+                .toList();
+    }
+
+    /** Returns the paths of the fields that none of these records has. They do not change the types. */
+    List<String> missingFieldsIn(Function<TableUse, RecordSource> sources) {
+        List<PartReader> others = newReaders();
+        try (var scan = new TopicScan(sources.apply(use), others, true)) {
+            scan.inferUpTo(Long.MAX_VALUE);
+        }
+        return others.stream()
+                .flatMap(reader -> reader.missingFields(roles).stream())
+                .toList();
+    }
+
+    boolean namesField(String path) {
+        return use.paths().stream()
+                .anyMatch(steps -> String.join(".", steps).replace(".[]", "[]").equals(path));
+    }
+
+    void warnOfUses(Consumer<String> warnings) {
+        readers.forEach(reader -> reader.warnOfUses(typing(), warnings));
     }
 
     void warnings(WarningKind kind, Consumer<String> warnings) {

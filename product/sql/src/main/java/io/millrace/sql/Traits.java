@@ -26,6 +26,9 @@ final class Traits {
     static final int LIST = 1 << 10;
     static final int KINDS = (1 << 11) - 1;
 
+    /** The kinds whose order is not that of their text. */
+    static final int ORDERED_KINDS = NUMBER | DATE | TIME | LOCAL_TIMESTAMP | TIMESTAMP;
+
     /** The field occurs, if only as null. */
     static final int PRESENT = 1 << 11;
 
@@ -34,9 +37,6 @@ final class Traits {
 
     /** A DOUBLE would lose digits, or the schema declares a decimal. */
     static final int EXACT = 1 << 14;
-
-    /** A decimal is preferred if it has few digits after the point. */
-    static final int DECLARED_NUMBER = 1 << 15;
 
     /** Only a DOUBLE can hold it. */
     static final int FLOATING = 1 << 16;
@@ -66,6 +66,9 @@ final class Traits {
             "lists");
     private static final int DECIMAL_DIGITS = 38;
 
+    /** Holds every BIGINT, and leaves DuckDB room to combine decimals of different scales without rounding. */
+    private static final int PREFERRED_WHOLE_DIGITS = 19;
+
     /** With more, the product of two decimals overflows early. */
     private static final int PREFERRED_SCALE_MAX = 9;
 
@@ -86,11 +89,21 @@ final class Traits {
                 .collect(Collectors.joining(" and "));
     }
 
-    static String scalarType(int traits, int wholeDigits, int scale) {
-        String unit = has(traits, NANOSECONDS) && !has(traits, DISTANT) ? "_NS" : "";
+    /** Returns true if every type but text would drop digits of some value. */
+    static boolean fitsOnlyText(int traits, int wholeDigits, int scale) {
+        return has(traits, NANOSECONDS | DISTANT)
+                || (has(traits, EXACT) && (has(traits, FLOATING) || (long) wholeDigits + scale > DECIMAL_DIGITS));
+    }
+
+    /** @param prefersDecimal for fractions that a DOUBLE could hold too */
+    static String scalarType(int traits, int wholeDigits, int scale, boolean prefersDecimal) {
+        if (fitsOnlyText(traits, wholeDigits, scale)) {
+            return "VARCHAR";
+        }
+        String unit = has(traits, NANOSECONDS) ? "_NS" : "";
         return switch (traits & KINDS) {
             case BOOLEAN -> "BOOLEAN";
-            case NUMBER -> numberType(traits, wholeDigits, scale);
+            case NUMBER -> numberType(traits, wholeDigits, scale, prefersDecimal);
             case DATE -> "DATE";
             case TIME -> "TIME" + unit;
             case LOCAL_TIMESTAMP -> "TIMESTAMP" + unit;
@@ -99,13 +112,18 @@ final class Traits {
         };
     }
 
-    private static String numberType(int traits, int wholeDigits, int scale) {
+    private static String numberType(int traits, int wholeDigits, int scale, boolean prefersDecimal) {
         if ((traits & (FRACTION | BEYOND_BIGINT | FLOATING)) == 0) {
             return "BIGINT";
         }
-        boolean prefersDecimal = has(traits, EXACT) || (has(traits, DECLARED_NUMBER) && scale <= PREFERRED_SCALE_MAX);
-        return prefersDecimal && !has(traits, FLOATING) && (long) wholeDigits + scale <= DECIMAL_DIGITS
-                ? "DECIMAL(" + DECIMAL_DIGITS + ',' + scale + ')'
+        if (has(traits, EXACT)) {
+            return "DECIMAL(" + DECIMAL_DIGITS + ',' + scale + ')';
+        }
+        return prefersDecimal
+                        && !has(traits, FLOATING)
+                        && wholeDigits <= PREFERRED_WHOLE_DIGITS
+                        && scale <= PREFERRED_SCALE_MAX
+                ? "DECIMAL(" + (PREFERRED_WHOLE_DIGITS + scale) + ',' + scale + ')'
                 : "DOUBLE";
     }
 

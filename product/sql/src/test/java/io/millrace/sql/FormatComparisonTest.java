@@ -37,7 +37,7 @@ class FormatComparisonTest {
     private static final List<String> NAMES =
             List.of("tea", "Tea", "", "a\"b\\c", "é😀", "line\nbreak", "10", "9", "null");
 
-    /** Only a few orders have a coupon. If most of those were numbers, sorting them as text would cause a warning. */
+    /** Only a few orders have a coupon. If most of those were numbers, sorting them as text would be refused. */
     private static final List<String> COUPONS =
             NAMES.stream().filter(name -> !name.matches("\\d+")).toList();
 
@@ -69,9 +69,9 @@ class FormatComparisonTest {
                 int version = i < FIRST_OF_NEW_VERSION ? 1 : 2;
                 ObjectNode order = order(random, version, isPlain);
                 // read_json keeps all digits of a decimal only if it has quotes.
-                lines.add(order.deepCopy()
-                        .put("total", order.path("total").asText())
-                        .toString());
+                ObjectNode line =
+                        order.deepCopy().put("total", order.path("total").asText());
+                lines.add((format.equals("PROTOBUF") && version == 1 ? line.put("coupon", "") : line).toString());
                 topics.add(
                         "orders",
                         i % 3,
@@ -87,7 +87,7 @@ class FormatComparisonTest {
                       paid: 'BOOLEAN', %s, items: 'STRUCT(sku VARCHAR, n BIGINT)[]', coupon: 'VARCHAR'}) line""".formatted(
                             SqlText.literal(file.toString()),
                             isPlain
-                                    ? "total: 'DOUBLE', created: 'VARCHAR', due: 'VARCHAR'"
+                                    ? "total: 'DECIMAL(21,2)', created: 'VARCHAR', due: 'VARCHAR'"
                                     : "total: 'DECIMAL(38,2)', created: 'TIMESTAMPTZ', due: 'DATE'"));
             for (String query : QUERIES) {
                 topics.query(query);
@@ -110,7 +110,6 @@ class FormatComparisonTest {
         return FramedBytes.withPrefix(id, indexes, schema.encode(order, indexes));
     }
 
-    /** The totals of plain JSON are whole numbers and quarters, whose sum as DOUBLE does not depend on their order. */
     private static ObjectNode order(Random random, int version, boolean isPlain) {
         ObjectNode order = JSON.createObjectNode()
                 .put("id", random.nextLong())

@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -86,63 +85,6 @@ class TopicQueryTest {
     }
 
     @Test
-    void warnsOfTextThatIsComparedWithIntegers() {
-        topics.add("u", 0, 0, "2", utf8("{'n':2,'s':'2'}"));
-        for (String rest : List.of(
-                "WHERE value.s = value.n",
-                "WHERE key = value.n",
-                "WHERE value.s IN (2, 3)",
-                "WHERE (valueText->>'s') = 2",
-                "JOIN (SELECT 2 AS key) USING (key)",
-                "JOIN latest.u l ON l.key = u.value.n")) {
-            expect("SELECT count(*) FROM u " + rest, "1");
-            expectWarning("compares text", "::DOUBLE");
-        }
-        expect(
-                "SELECT CAST(l.key AS INT) = 2, l.value.n = '2', TRY_CAST(l.value.s AS INT) FROM u JOIN latest.u l ON l.key::BIGINT = u.value.n",
-                "true,true,2");
-        assertThat(topics.warnings).isEmpty();
-        expect("SELECT key::INT AS k, [x::INT FOR x IN ['1']] FROM u WHERE k = 2", "2,[1]");
-        assertThat(topics.warnings).isEmpty();
-        fill(3_000);
-        topics.values("t", "{'late':'1.5','unset':null}");
-        expect("SELECT count(*) FROM t WHERE value.unset = 2", "0");
-        assertThat(topics.warnings).isEmpty();
-        topics.query("SELECT count(*) FROM t WHERE value.late = 2");
-        expectWarning("compares text (late)");
-    }
-
-    @Test
-    void warnsIfRoundingCannotBeChecked(@TempDir Path directory) throws IOException {
-        topics.values("u", "{'n':2}");
-        Path file = Files.writeString(directory.resolve("p.csv"), "id\n2\n");
-        topics.query("SELECT count(*) FROM u, query_table('" + file + "') WHERE value.n = '1.5'");
-        expectWarning("Cannot check", "::DOUBLE");
-
-        // This query lacks a plan only until its absent field has a type.
-        expectFailure("SELECT year(value.paid) FROM u WHERE value.n = '1.5'", "would be rounded");
-    }
-
-    @Test
-    void warnsOfSortKeysThatLookLikeSelectedFields() {
-        topics.values("t", "{'time':1,'key':2}");
-        for (String sql : List.of(
-                "SELECT value.time FROM t ORDER BY time",
-                "FROM (SELECT value.* FROM t ORDER BY TIME LIMIT 1)",
-                "SELECT DISTINCT ON (key) t.value.key FROM t")) {
-            topics.query(sql);
-            expectWarning("not the selected field");
-        }
-        for (String sql : List.of(
-                "SELECT value.* FROM t ORDER BY value.time, t.time, t.offset, partition",
-                "SELECT value.time AS time, t.key FROM t ORDER BY time, key",
-                "SELECT time, value.time FROM t ORDER BY time")) {
-            topics.query(sql);
-            assertThat(topics.warnings).as(sql).isEmpty();
-        }
-    }
-
-    @Test
     void refusesFilesThatCanBeReadOnlyOnce() {
         for (String name : List.of("'/dev/null'", "\"/dev/null\"", "'/dev/' || 'null'", "['/dev/null']")) {
             expectFailure("FROM read_csv(" + name + ')', "/dev/null is a pipe or device");
@@ -162,10 +104,13 @@ class TopicQueryTest {
                 "t",
                 "{'a':123456789012345678901234,'b':9007199254740993,'c':9007199254740993}",
                 "{'a':1,'b':0.5,'c':1e300}");
-        expect(
-                "SELECT sum(value.a), sum(value.b), count(value.c) FROM t",
-                "123456789012345678901235,9007199254740993.5,2");
-        expectWarning("value.c is rounded");
+        expect("SELECT sum(value.a), sum(value.b) FROM t", "123456789012345678901235,9007199254740993.5");
+        expect("SELECT value.c FROM t", "9007199254740993", "1e300");
+        topics.values("u", "{'n':" + "1".repeat(40) + ".5}");
+        expect("SELECT value.n FROM u", "1".repeat(40) + ".5");
+        expectFailure("SELECT max(value.c) FROM t", "digits no other type holds", "TRY_CAST(value.c AS DOUBLE)");
+        expectFailure("SELECT sum(value.c) FROM t", "sum(VARCHAR)");
+        expect("SELECT max(value.c::DOUBLE) FROM t", "1e+300");
     }
 
     @Test
@@ -258,10 +203,8 @@ class TopicQueryTest {
     @Test
     void treatsAbsentFieldsAsNull() {
         expect("SELECT sum(value.a.b), max(sha256(value.c)) FROM empty WHERE value.d > 1", ",");
-        topics.values("t", "{'a':1}");
+        topics.values("t", "{'a':1,'s':null}");
         expect("SELECT repeat(max(value.a::VARCHAR), 2), repeat(max(value.s), 2) FROM t", "11,");
-        expect("SELECT count(*) FROM t WHERE value.typo > 1", "0");
-        expectWarning("value.typo is NULL");
     }
 
     @Test
@@ -269,7 +212,7 @@ class TopicQueryTest {
         topics.values("t", "{'a':9}", "{'a':'10'}", "{'a':{'b':1}}");
         expectFailure("SELECT 1 FROM t WHERE value.a > 9", "cast");
         expect("SELECT value.a FROM t", "9", "10", "{b:1}");
-        expectWarning("value.a is compared and sorted as text", "offset 1 of partition 0");
+        expectWarning("value.a is text", "offset 1 of partition 0");
         expect("SELECT sum(value.a.b) FROM t", "1");
     }
 
@@ -300,83 +243,6 @@ class TopicQueryTest {
         expect("SELECT value FROM t WHERE value.p3.f7 = 7", "{kind:3,p3:{" + part.replace("'", "") + "}}");
         expect("SELECT max(kind), count(p24), count(p0) FROM (SELECT value.* FROM t)", "25,1,1");
         expectWarning("is JSON text");
-    }
-
-    @Test
-    void warnsOfNumbersAndTimesThatAreOrderedAsText() {
-        topics.values(
-                "t",
-                "{'price':'9.50','at':'2026-01-01T10:00:00Z','local':'2026-01-01T10:00:00+02:00'}",
-                "{'price':'120.00','at':'2026-01-01T11:00:00Z','local':'2026-01-01T09:00:00+00:00'}");
-        topics.add("u", 0, 0, null, utf8("{'body':'{\\'o\\':{\\'n\\':9},\\'l\\':[9],\\'s\\':\\'x\\'}'}"))
-                .headers()
-                .add("n", utf8("9"));
-        for (String sql : List.of(
-                "SELECT max(value.price) FROM t",
-                "SELECT arg_max(key, value.price) FROM t",
-                "SELECT value.price AS p FROM t ORDER BY p",
-                "SELECT value.price FROM t ORDER BY 1",
-                "SELECT value.* FROM t ORDER BY ALL",
-                "SELECT rank() OVER (ORDER BY price) FROM (SELECT value.* FROM t)",
-                "SELECT 1 FROM t WHERE value.price > '100'",
-                "SUMMARIZE SELECT value.price FROM t",
-                "WITH u(p) AS (SELECT value.price FROM t) SELECT max(p) FROM u",
-                "SELECT max(p) FROM (SELECT value.price FROM t) u(p)",
-                "SELECT max(p) FROM (SELECT '1' AS p UNION ALL SELECT value.price FROM t)",
-                "SELECT '1' UNION ALL SELECT value.price FROM t ORDER BY 1",
-                "SELECT max(COLUMNS(*)) FROM (SELECT value.price FROM t)",
-                "SELECT replace(trim(value.price), ',', '.') AS p FROM t ORDER BY p",
-                "SELECT min(value.local) FROM t",
-                "SELECT max(valueText->>'price') FROM t",
-                "SELECT value->>'$.price' AS p FROM t ORDER BY p",
-                "SELECT 1 FROM t WHERE json_extract_string(valueText, '/local') < '2026'",
-                "SELECT min(value.body->'o'->>'n') FROM u",
-                "SELECT max(value.body->'l'->>0) FROM u",
-                "SELECT max(headers['n']) FROM u",
-                "SELECT first(value.price) AS p FROM t GROUP BY key ORDER BY p",
-                "SELECT 1 FROM t WHERE value.at > '2026-01-01 10:30'")) {
-            topics.query(sql);
-            assertThat(topics.warnings).as(sql).anyMatch(warning -> warning.contains(" is text"));
-        }
-        for (String sql : List.of(
-                "SELECT value.price::DOUBLE AS price FROM t ORDER BY price",
-                "SELECT value.price, count(*) FROM t GROUP BY ALL ORDER BY 2",
-                "SELECT max((valueText->>'price')::DOUBLE), max(valueText->>'at') FROM t",
-                "SELECT value.body->'o'->>'n', headers['n'] FROM u ORDER BY value.body->>'s'",
-                "WITH u(p, n) AS (SELECT value.price, 1 FROM t) SELECT max(n), max(trim(p)::DOUBLE) FROM u",
-                "SELECT arg_max(value.price, time), max(value.local::TIMESTAMPTZ) FROM t",
-                "SELECT value.local FROM t WHERE value.at >= '2026-01-01' ORDER BY value.at")) {
-            topics.query(sql);
-            assertThat(topics.warnings).as(sql).isEmpty();
-        }
-    }
-
-    @Test
-    void recognizesNumbersAndTimesInTheirCommonLayouts() {
-        List<String> numbers = List.of(" 9.50", "+9", "9e-05", "1.5E3", "$9.50", "€9", "9 %");
-        List<String> times = List.of(
-                "12/31/2025",
-                "1/2/26",
-                "31.12.2025 10:00",
-                "2026/1/31",
-                "Dec 31, 2025",
-                "Dec  1 10:00:00",
-                "Tue, 14 Nov 2023 22:13:20 GMT",
-                "10/Oct/2000:13:55:36 -0700",
-                "9:05",
-                "11:05 PM");
-        List<String> others = List.of("-", "e5", "3e4f", "May 5 report", "09:05", "2026/01/31", "2026-01-31");
-        List<String> all =
-                Stream.of(numbers, times, others).flatMap(List::stream).toList();
-        topics.values(
-                "t",
-                all.stream()
-                        .map(text -> "'f" + all.indexOf(text) + "':'" + text + "'")
-                        .collect(Collectors.joining(",", "{", "}")));
-        topics.query("SELECT value.* FROM t ORDER BY ALL");
-        numbers.forEach(text -> expectWarning("numbers such as '" + text + "'"));
-        times.forEach(text -> expectWarning("times such as '" + text + "'"));
-        assertThat(topics.warnings).hasSize(numbers.size() + times.size());
     }
 
     @Test
@@ -448,7 +314,7 @@ class TopicQueryTest {
         expect("SELECT value.s FROM t WHERE value.s IN (SELECT value FROM lines)", "x");
         expect("SELECT (SELECT count(*) FROM lines l WHERE l.value = t.value.s) n FROM t ORDER BY n", "0", "1");
         expect("SELECT value.s FROM t EXCEPT SELECT value FROM lines", "y");
-        expect("WITH t AS (FROM t WHERE value.s = 'y') SELECT value.s, value.absent FROM t", "y,");
+        expect("WITH t AS (FROM t WHERE value.s = 'y') SELECT value.s, value.a FROM t", "y,1");
     }
 
     @Test

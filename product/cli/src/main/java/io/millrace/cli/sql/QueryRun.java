@@ -67,6 +67,10 @@ final class QueryRun {
         this.topics = new TopicQuery(engine, query, decoding, options.skipUndecodable);
         this.out = out;
         this.err = err;
+        options.range
+                .newestIfLimited()
+                .ifPresent(newest -> topics.acceptFieldsOf(
+                        table -> newest.resolve(query, options.client, engine).apply(table)));
     }
 
     /** Closes the engine, because after Ctrl-C the process ends with this method. */

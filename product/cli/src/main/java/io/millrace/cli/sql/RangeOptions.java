@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerConfig;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
@@ -28,6 +29,8 @@ import picocli.CommandLine.Option;
 final class RangeOptions {
     /** A poll by itself costs as much as 500 small records. */
     private static final int POLL_RECORDS = 2048;
+
+    private static final int NEWEST_RECORDS = 50_000;
 
     @Option(
             names = {"-f", "--from"},
@@ -41,6 +44,14 @@ final class RangeOptions {
             paramLabel = "END",
             description = "Where to stop. It includes an offset, and excludes a time.")
     String to = "end";
+
+    /** Returns the newest records of each partition, unless this range has all records anyway. */
+    Optional<RangeOptions> newestIfLimited() {
+        var newest = new RangeOptions();
+        boolean isWhole = from.equals(newest.from) && to.equals(newest.to);
+        newest.from = "-" + NEWEST_RECORDS;
+        return isWhole ? Optional.empty() : Optional.of(newest);
+    }
 
     /** Fixes the offsets of all topics of the query at one moment. */
     Function<TableUse, RecordSource> resolve(Query query, ClientOptions client, Engine engine) {

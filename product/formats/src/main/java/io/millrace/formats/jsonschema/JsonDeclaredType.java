@@ -30,7 +30,7 @@ record JsonDeclaredType(LinkedSchema schema, List<JsonNode> parts) implements De
         if (hasFormat("date-time")) {
             return Kind.TIMESTAMP;
         }
-        return hasFormat("date") ? Kind.DATE : Kind.NUMBER;
+        return hasFormat("date") ? Kind.DATE : Kind.OTHER;
     }
 
     private boolean hasFormat(String format) {
@@ -46,6 +46,13 @@ record JsonDeclaredType(LinkedSchema schema, List<JsonNode> parts) implements De
                                 ? part.path("properties").path(name)
                                 : part.path("additionalProperties"))
                         .toList());
+    }
+
+    @Override
+    public boolean declares(String name) {
+        return parts.stream()
+                .anyMatch(part -> part.path("properties").has(name)
+                        || part.path("additionalProperties").isObject());
     }
 
     @Override

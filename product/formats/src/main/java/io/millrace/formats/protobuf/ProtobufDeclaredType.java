@@ -1,8 +1,13 @@
 package io.millrace.formats.protobuf;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import io.millrace.formats.schema.DeclaredType;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +37,37 @@ record ProtobufDeclaredType(Kind kind, @Nullable Descriptor message) implements 
             case MESSAGE -> of(field.getMessageType());
             case FLOAT, DOUBLE -> new ProtobufDeclaredType(Kind.DOUBLE, null);
             default -> NONE;
+        };
+    }
+
+    @Override
+    public boolean declares(String name) {
+        return kind == Kind.MAP || (message != null && message.findFieldByName(name) != null);
+    }
+
+    @Override
+    public Map<String, Object> defaultsFor(DeclaredType older) {
+        Map<String, Object> defaults = new LinkedHashMap<>();
+        Descriptor before = older instanceof ProtobufDeclaredType protobuf ? protobuf.message : null;
+        if (message != null && before != null && before.getFullName().equals(message.getFullName())) {
+            message.getFields().stream()
+                    .filter(field -> before.findFieldByNumber(field.getNumber()) == null
+                            && field.getRealContainingOneof() == null)
+                    .filter(field -> !field.hasPresence() || field.hasDefaultValue())
+                    .forEach(field -> defaults.put(field.getName(), decodedDefault(field)));
+        }
+        return defaults;
+    }
+
+    private static Object decodedDefault(FieldDescriptor field) {
+        if (field.isRepeated()) {
+            return field.isMapField() ? Map.of() : List.of();
+        }
+        return switch (field.getDefaultValue()) {
+            case EnumValueDescriptor symbol -> symbol.getName();
+            case ByteString bytes -> bytes.toByteArray();
+            case Number number -> MessageDecoder.integer(field, number);
+            case Object other -> other;
         };
     }
 

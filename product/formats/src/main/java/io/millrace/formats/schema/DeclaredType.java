@@ -1,5 +1,7 @@
 package io.millrace.formats.schema;
 
+import java.util.Map;
+
 /** The type that a schema declares for a decoded value, as far as the value's JSON does not show it. */
 public interface DeclaredType {
     DeclaredType NONE = () -> Kind.OTHER;
@@ -8,8 +10,6 @@ public interface DeclaredType {
         /** A binary floating-point number. */
         DOUBLE,
         DECIMAL,
-        /** A number of JSON Schema, which can be either of them. */
-        NUMBER,
         DATE,
         TIME,
         /** A date and time without a zone. */
@@ -25,6 +25,16 @@ public interface DeclaredType {
     /** The type of a field of a record, or of a value of a map. */
     default DeclaredType field(String name) {
         return NONE;
+    }
+
+    /** Returns true if a record of this type can have the field. A map can have any. */
+    default boolean declares(String name) {
+        return false;
+    }
+
+    /** Returns the decoded values that a reader with this type gives to the fields that an older version of the record lacks. None is null. */
+    default Map<String, Object> defaultsFor(DeclaredType older) {
+        return Map.of();
     }
 
     /** The type of the elements of a list. */

@@ -85,8 +85,9 @@ final class RecordEvaluator {
     RecordEvaluator(Evaluation evaluation, Query original) {
         this.evaluation = evaluation;
         this.plan = RecordPlan.of(evaluation.engine(), original);
-        this.table = plan.query().tables().getFirst();
-        this.query = evaluation.prepare(plan.query());
+        Query planned = plan.query().withDecimalsOnlyWhereNamed();
+        this.table = planned.tables().getFirst();
+        this.query = evaluation.prepare(planned);
         this.wholeValues = RecordTypes.wholeValues(evaluation.decoding());
         evaluation.check(() -> evaluate(RecordTypes.UNDECODABLE, List.of()));
     }

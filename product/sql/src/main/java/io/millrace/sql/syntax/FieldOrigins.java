@@ -18,15 +18,32 @@ import java.util.stream.Stream;
 final class FieldOrigins {
     private static final Set<String> PARTS = Set.of("key", "value");
 
+    private static final Set<String> RECORD_COLUMNS = Set.of("time", "partition", "offset");
+
+    /** These tidy a number or a time in text, but leave it text. */
+    private static final Set<String> TIDYING = Set.of("trim", "ltrim", "rtrim", "replace");
+
     private final Signatures signatures;
-    private final Set<String> transparent;
+    private final boolean givesPaths;
+    private final Set<String> tables;
+    private final boolean hasNestedQuery;
     private final ListMultimap<String, JsonNode> aliases = ArrayListMultimap.create();
 
-    /** @param transparent further functions that count as passing on their first argument */
-    FieldOrigins(JsonNode tree, Signatures signatures, Set<String> transparent) {
+    private FieldOrigins(JsonNode tree, Signatures signatures, boolean givesPaths) {
         this.signatures = signatures;
-        this.transparent = transparent;
+        this.givesPaths = givesPaths;
+        this.tables = SyntaxNodes.tableNames(tree);
+        this.hasNestedQuery = tree.findValue("subquery") != null || tree.findValue("query_node") != null;
         addAliases(tree);
+    }
+
+    static FieldOrigins byName(JsonNode tree, Signatures signatures) {
+        return new FieldOrigins(tree, signatures, false);
+    }
+
+    /** Gives as much of the end of each path as the query shows, such as {@code value.items.price} or {@code price}. Also follows {@link #TIDYING}. */
+    static FieldOrigins byPath(JsonNode tree, Signatures signatures) {
+        return new FieldOrigins(tree, signatures, true);
     }
 
     private void addAliases(JsonNode node) {
@@ -44,6 +61,10 @@ final class FieldOrigins {
             argument.path("lhs")
                     .findValues("column_names")
                     .forEach(parameter -> aliases.put(lower(parameter.path(0).asText()), arguments.getFirst()));
+        }
+        if (givesPaths) {
+            node.path("replace_list")
+                    .forEach(entry -> aliases.put(lower(entry.path("key").asText()), entry.path("value")));
         }
         addColumns(SyntaxNodes.texts(node.path("aliases")), node.path("query_node"));
         addColumns(SyntaxNodes.texts(node.path("column_name_alias")), node.at("/subquery/node"));
@@ -96,10 +117,37 @@ final class FieldOrigins {
     private void collect(List<String> path, Set<String> followed, Set<String> names) {
         String name = lower(path.getLast());
         boolean isField = path.stream().anyMatch(step -> PARTS.contains(lower(step)));
-        if (!isField && aliases.containsKey(name) && followed.add(name)) {
+        boolean isNested = givesPaths
+                && path.size() > 1
+                && aliases.containsKey(lower(path.getFirst()))
+                && !tables.contains(lower(path.getFirst()));
+        if (!isField && !isNested && aliases.containsKey(name) && followed.add(name)) {
             aliases.get(name).forEach(aliased -> collect(aliased, followed, names));
+        } else if (givesPaths) {
+            collectPath(path.stream().map(SyntaxNodes::lower).toList(), followed, names);
         } else {
             names.add(name);
+        }
+    }
+
+    private void collectPath(List<String> written, Set<String> followed, Set<String> names) {
+        boolean hasTable =
+                written.size() > 1 && tables.contains(written.getFirst()) && !PARTS.contains(written.getFirst());
+        List<String> path = hasTable ? written.subList(1, written.size()) : written;
+        String first = path.getFirst();
+        if (path.size() > 1 && !PARTS.contains(first) && aliases.containsKey(first) && followed.add(first)) {
+            collectNested(aliases.get(first), String.join(".", path.subList(1, path.size())), followed, names);
+        } else if (hasNestedQuery || path.size() > 1 || !RECORD_COLUMNS.contains(first)) {
+            names.add(String.join(".", path));
+        }
+    }
+
+    private void collectNested(List<JsonNode> parents, String rest, Set<String> followed, Set<String> names) {
+        Set<String> starts = new HashSet<>();
+        parents.forEach(parent -> collect(parent, followed, starts));
+        starts.forEach(start -> names.add(start + '.' + rest));
+        if (starts.isEmpty()) {
+            names.add(rest);
         }
     }
 
@@ -111,7 +159,8 @@ final class FieldOrigins {
         } else if (lookup.isPresent()) {
             names.add(lower(lookup.get().text()));
         } else if (SyntaxNodes.isExtraction(node) && SyntaxNodes.isText(arguments.getLast())) {
-            names.add(lower(arguments.getLast().at("/literal/text").asText()));
+            String name = lower(arguments.getLast().at("/literal/text").asText());
+            collectNested(givesPaths ? arguments.subList(0, 1) : List.of(), name, followed, names);
         } else {
             passedOn(node, arguments).forEach(inner -> collect(inner, followed, names));
         }
@@ -134,7 +183,7 @@ final class FieldOrigins {
         }
         boolean keepsType = SyntaxNodes.isExtraction(node)
                 || function.equals("unnest")
-                || transparent.contains(function)
+                || (givesPaths && TIDYING.contains(function))
                 || signatures.resultTypes(node).stream().anyMatch(Signatures::isGeneric);
         return keepsType ? arguments.subList(0, 1) : List.of();
     }

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Reads the nodes of DuckDB's syntax trees. */
@@ -24,6 +26,24 @@ public final class SyntaxNodes {
         call.path("arguments").forEach(argument -> arguments.add(argument.path("expression")));
         call.path("children").forEach(arguments::add);
         return arguments;
+    }
+
+    public static List<JsonNode> operands(JsonNode comparison) {
+        if (comparison.has("children")) {
+            return arguments(comparison);
+        }
+        return comparison.has("input")
+                ? List.of(comparison.path("input"), comparison.path("lower"), comparison.path("upper"))
+                : List.of(comparison.path("left"), comparison.path("right"));
+    }
+
+    /** Returns the names or aliases of all tables and subqueries in FROM clauses, in lower case. */
+    static Set<String> tableNames(JsonNode tree) {
+        return descendants(tree)
+                .filter(node -> node.has("table_name") || (node.has("subquery") && !node.has("class")))
+                .map(table ->
+                        lower(alias(table).isEmpty() ? table.path("table_name").asText() : alias(table)))
+                .collect(Collectors.toSet());
     }
 
     /** Returns the steps of a column, such as {@code item.price}. Empty for other nodes. */

@@ -1,27 +1,28 @@
 package io.millrace.sql.text;
 
 import com.google.common.base.CharMatcher;
-import io.millrace.sql.syntax.FieldRoles;
-import io.millrace.sql.syntax.FieldRoles.Role;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Notices numbers and times among the strings of one field, because their order as text can be wrong. Safe for any thread. */
+/** Keeps an example of each layout of the numbers and times among the strings of one field. Texts of one layout sort as their values do. Safe for any thread. */
 public final class TextContents {
     private static final int LENGTH_MAX = 40;
-    private static final int DATE_LENGTH = 10;
+
+    /** More layouts than times that sort together can have. */
+    private static final int LAYOUTS_MAX = 100;
+
     private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
     private static final CharMatcher NUMERAL = DIGIT.or(CharMatcher.anyOf(".,"));
     private static final CharMatcher AROUND_NUMBER =
             CharMatcher.anyOf(" +-%$€£¥").precomputed();
+    private static final CharMatcher FRACTION_SIGN = CharMatcher.anyOf(".,eE");
     private static final Pattern SCIENTIFIC = Pattern.compile("\\d(\\.\\d+)?[eE][+-]?\\d{1,3}");
-    private static final Pattern TIME = Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\d\\d:\\d\\d.*)?");
-    private static final Pattern OFFSET = Pattern.compile(".{16,}[+-](?!00:?00$)[\\d:]+");
 
     /** The layouts of times that do not start with their largest unit, or not with a fixed number of digits. */
     private static final Pattern UNSORTABLE_TIME = Pattern.compile(
@@ -35,15 +36,12 @@ public final class TextContents {
     /** Only the first strings are matched against that pattern, which is too slow for all. */
     private final AtomicInteger samplesLeft = new AtomicInteger(20);
 
-    private final AtomicReference<@Nullable String> firstTime = new AtomicReference<>();
-    private final LongAdder numbers = new LongAdder();
-    private final LongAdder others = new LongAdder();
-    private volatile String firstNumber = "";
-
-    /** A time with another layout or offset than the first. */
-    private volatile @Nullable String otherTime;
-
+    private final Map<String, String> numbers = new ConcurrentHashMap<>();
+    private final Map<TimeLayout, String> times = new ConcurrentHashMap<>();
+    private final LongAdder numberCount = new LongAdder();
+    private final LongAdder otherCount = new LongAdder();
     private volatile @Nullable String unsortableTime;
+    private volatile @Nullable String fraction;
 
     public void add(String text) {
         if (text.isEmpty()) {
@@ -54,16 +52,24 @@ public final class TextContents {
         }
         char start = text.charAt(0);
         boolean mayMatch = text.length() <= LENGTH_MAX && (start <= '9' || AROUND_NUMBER.matches(start));
-        if (mayMatch && isNumber(text)) {
-            numbers.increment();
-            if (firstNumber.isEmpty()) {
-                firstNumber = text;
-            }
+        boolean isNumber = mayMatch && isNumber(text);
+        if (fraction == null && (isNumber ? FRACTION_SIGN.matchesAnyOf(text) : text.indexOf('.') >= 0)) {
+            fraction = text;
+        }
+        if (isNumber) {
+            numberCount.increment();
+            keep(numbers, numberLayout(text), text);
             return;
         }
-        others.increment();
-        if (mayMatch && text.length() >= DATE_LENGTH && text.charAt(4) == '-' && text.charAt(7) == '-') {
-            addTime(text);
+        otherCount.increment();
+        if (mayMatch) {
+            TimeLayout.of(text).ifPresent(layout -> keep(times, layout, text));
+        }
+    }
+
+    private static <T> void keep(Map<T, String> examples, T layout, String text) {
+        if (!examples.containsKey(layout) && examples.size() < LAYOUTS_MAX) {
+            examples.putIfAbsent(layout, text);
         }
     }
 
@@ -75,77 +81,40 @@ public final class TextContents {
         }
     }
 
-    private static boolean isNumber(String text) {
+    /** Versions and IP addresses, which have several dots, are not numbers. */
+    static boolean isNumber(String text) {
         String bare = AROUND_NUMBER.trimFrom(text);
         if (NUMERAL.matchesAllOf(bare)) {
-            return DIGIT.matchesAnyOf(bare);
+            return DIGIT.matchesAnyOf(bare) && (bare.indexOf('.') == bare.lastIndexOf('.') || bare.contains(","));
         }
         return bare.length() > 2
                 && !DIGIT.matches(bare.charAt(1))
                 && SCIENTIFIC.matcher(bare).matches();
     }
 
+    static String numberLayout(String number) {
+        return DIGIT.replaceFrom(number, '0');
+    }
+
     /** A few numbers among names are meant as text. */
-    private boolean hasManyNumbers() {
-        return numbers.sum() > 0 && 2 * numbers.sum() >= others.sum();
+    boolean hasManyNumbers() {
+        return numberCount.sum() > 0 && 2 * numberCount.sum() >= otherCount.sum();
     }
 
-    private void addTime(String text) {
-        String known = firstTime.get();
-        if (otherTime == null
-                && (known == null || !haveSameLayout(known, text))
-                && TIME.matcher(text).matches()) {
-            String first = firstTime.compareAndExchange(null, text);
-            if (first != null && !haveSameLayout(first, text)) {
-                otherTime = text;
-            }
-        }
+    List<String> numbers() {
+        return numbers.values().stream().sorted().toList();
     }
 
-    /** Only the digits before the offset may differ. */
-    private static boolean haveSameLayout(String one, String other) {
-        boolean isOffset = false;
-        for (int i = 0; i < one.length() && one.length() == other.length(); i++) {
-            char next = one.charAt(i);
-            isOffset |= i > DATE_LENGTH && (next == '+' || next == '-');
-            if (next != other.charAt(i)
-                    && (isOffset || !Character.isDigit(next) || !Character.isDigit(other.charAt(i)))) {
-                return false;
-            }
-        }
-        return one.length() == other.length();
+    List<String> times() {
+        return times.values().stream().sorted().toList();
     }
 
-    /** @param roles is asked only if the field has numbers or times */
-    public Optional<String> warning(String path, String name, Supplier<FieldRoles> roles) {
-        boolean hasAny = hasManyNumbers() || firstTime.get() != null || unsortableTime != null;
-        return hasAny ? describe(path, name, roles.get()) : Optional.empty();
+    Optional<String> unsortableTime() {
+        return Optional.ofNullable(unsortableTime);
     }
 
-    private Optional<String> describe(String path, String name, FieldRoles roles) {
-        boolean isOrdered = roles.has(name, Role.ORDERED);
-        if (unsortableTime != null && isOrdered) {
-            return Optional.of(path + " is text, so times such as '" + unsortableTime
-                    + "' are compared letter by letter. Convert it with its layout, as in strptime(" + path
-                    + ", '%d/%m/%Y').");
-        }
-        if (hasManyNumbers() && isOrdered) {
-            return Optional.of(
-                    path + " is text with numbers such as '" + firstNumber + "', so '9' counts as more than '10'."
-                            + " Write " + path + "::DOUBLE, or use TRY_CAST if some values are not numbers.");
-        }
-        String first = firstTime.get();
-        if (first == null || !(isOrdered || roles.has(name, Role.MATCHED))) {
-            return Optional.empty();
-        }
-        return Optional.ofNullable(otherTime)
-                .or(() -> roles.comparedTexts(name).stream()
-                        .filter(text -> TIME.matcher(text).matches() && !haveSameLayout(first, text))
-                        .findFirst())
-                .or(() -> roles.boundingDays(name).stream()
-                        .filter(_ -> OFFSET.matcher(first).matches())
-                        .findFirst())
-                .map(other -> path + " is text, so times such as '" + first + "' and '" + other
-                        + "' are compared letter by letter. Write " + path + "::TIMESTAMPTZ.");
+    /** Returns a text that has a fraction, or of which a part could be one. */
+    Optional<String> fraction() {
+        return Optional.ofNullable(fraction);
     }
 }

@@ -304,10 +304,10 @@ class EvaluatorsTest {
             json_object('a', value.f) AS value FROM t => {'a':[1,2.50]}
             value.l[1].n AS value FROM t => 8
             [{k: x.n} FOR x IN value.l IF x.n < 8.2] AS a FROM t => {'a':[{'k':8},{'k':8.0}]}
-            list_reverse(value.f) AS a, value.f[:1] || [3] AS b FROM t => {'a':[2.50,1],'b':[1,3.0]}
+            list_reverse(value.f) AS a, value.f[:1] || [3] AS b FROM t => {'a':[2.50,1],'b':[1,3.00]}
             coalesce(value.absent, value.f) AS a, a[1] AS b FROM t => {'a':[1,2.50],'b':1}
             value.* EXCLUDE (l, m) REPLACE (value.l[1] AS f) FROM t => {'f':{'n':8}}
-            value.f[1] * 1 AS a, value.f[1]::VARCHAR AS b FROM t => {'a':1.0,'b':'1.0'}
+            value.f[1] * 1 AS a, value.f[1]::VARCHAR AS b FROM t => {'a':1.00,'b':'1.00'}
             struct_update(value.l[2], z := 0) AS a FROM t => {'a':{'n':8.5,'z':0}}
             """)
     void keepsItemsOfListsAsTheyWereWhereverTheQueryPutsThem(String query, String values) {
@@ -331,8 +331,23 @@ class EvaluatorsTest {
     void warnsOfTypesInAnyRecordOfTheBatch() {
         run("SELECT value.a.b FROM t", records("{'a':null}", "{'a':null}", "{'a':1}"));
         run("SELECT value.l FROM t", records("{'l':['a']}", "{'l':[1]}", "{'l':['a',1]}"));
-        assertThat(String.join(" ", told))
-                .contains("value.a is not an object", "value.l[] is compared and sorted as text");
+        assertThat(String.join(" ", told)).contains("value.a is not an object", "value.l[] is text");
+    }
+
+    @Test
+    void stopsBeforeItComparesNumbersAsText() {
+        var records = records("{'p':'120','s':'12','n':0.1}", "{'p':'9.5','s':'x','n':0.2}");
+        for (String condition : List.of("value.p > '100'", "value.p = 10")) {
+            assertThatThrownBy(() -> run("FROM t WHERE " + condition, records))
+                    .hasMessageContainingAll("offset 1", "::DOUBLE");
+            assertThat(sent).isEmpty();
+        }
+        var window = new WindowEvaluator(evaluation, Query.parse(engine, "SELECT max(value.p) FROM t"));
+        assertThatThrownBy(() -> window.run(RecordSource.of(records), 0, 1_000, this::send))
+                .hasMessageContaining("value.p::DOUBLE");
+        assertThat(sent).isEmpty();
+        assertThat(run("SELECT value.n * 3 AS n FROM t WHERE value.s < 'm' AND value.p::DOUBLE > 100", records))
+                .containsExactly("0 null {'n':0.3} []");
     }
 
     @Test

@@ -5,7 +5,6 @@ import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicTiering;
-import io.millrace.metadata.config.keys.TopicConfigs;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -22,7 +21,7 @@ final class PointCoverage {
         var configs = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()));
         return !InternalTopics.contains(topic)
                 && (image.remote().topic(topic.id()).isPresent()
-                        || TopicTiering.isTrue(configs, TopicConfigs.RESTORE_POINT_ENABLE));
+                        || TopicTiering.isInRestorePoints(topic.name(), configs));
     }
 
     static boolean isGroupShard(TopicIdPartition partition) {

@@ -228,7 +228,12 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
                     + " must be at most " + TopicConfig.MAX_COMPACTION_LAG_MS_CONFIG + "=" + maxLag);
         }
         for (String key : List.of(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG, TopicConfigs.RESTORE_POINT_ENABLE)) {
-            if (values.bool(key) && !TopicTiering.isTrue(before, key)) {
+            // Tools that copy a topic send its defaults too, and restore.point.enable=true is one.
+            boolean isIdleDefault = key.equals(TopicConfigs.RESTORE_POINT_ENABLE)
+                    && (!topicValues.containsKey(key)
+                            || BrokerRemoteKeys.url(effective.brokerValues(image))
+                                    .isEmpty());
+            if (values.bool(key) && !isIdleDefault && !TopicTiering.isTrue(before, key)) {
                 requireStore(image, topic, key + "=true");
             }
         }

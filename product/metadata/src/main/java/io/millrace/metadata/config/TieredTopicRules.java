@@ -41,7 +41,7 @@ final class TieredTopicRules {
         if (after.list(CLEANUP_POLICY_CONFIG).contains(CLEANUP_POLICY_COMPACT)) {
             throw new InvalidConfigurationException(
                     "Remote log storage only supports topics with cleanup.policy=delete or cleanup.policy being an empty"
-                            + " list. For a compacted topic, restore.point.enable=true keeps a copy in the object store.");
+                            + " list. Restore points keep a copy of a compacted topic in the object store.");
         }
         LIMITS.forEach(limit -> checkLocalRetention(limit, after));
         LIMITS.forEach(limit -> checkCopyLag(limit, after));

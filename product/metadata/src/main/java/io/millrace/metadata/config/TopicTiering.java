@@ -1,6 +1,8 @@
 package io.millrace.metadata.config;
 
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.protocol.connector.ConnectTopics;
 import java.util.Map;
 import org.apache.kafka.common.config.TopicConfig;
 
@@ -48,5 +50,17 @@ public record TopicTiering(
     /** @param ownValues the topic's own configuration */
     public static boolean isTrue(Map<String, String> ownValues, String key) {
         return Boolean.parseBoolean(ownValues.getOrDefault(key, "false").trim());
+    }
+
+    /**
+     * Whether restore points have the records of a topic that is not tiered. Connect's topics can have passwords, which readers of the bucket
+     * must not get by default. Its offsets have none.
+     *
+     * @param ownValues the topic's own configuration
+     */
+    public static boolean isInRestorePoints(String topic, Map<String, String> ownValues) {
+        return ownValues.containsKey(TopicConfigs.RESTORE_POINT_ENABLE)
+                ? isTrue(ownValues, TopicConfigs.RESTORE_POINT_ENABLE)
+                : !topic.startsWith(ConnectTopics.PREFIX) || ConnectTopics.hasOffsets(topic);
     }
 }

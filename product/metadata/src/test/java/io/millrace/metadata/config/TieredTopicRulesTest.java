@@ -137,15 +137,14 @@ class TieredTopicRulesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {ENABLE, "restore.point.enable"})
-    void needsStoreFeatureLevelAndOrdinaryTopic(String key) {
+    void needsFeatureLevelAndOrdinaryTopic(String key) {
         ClusterImage image = image(FeatureLevel.TIERED_STORAGE, Map.of());
         ClusterImage older = image(FeatureLevel.SELF_REPAIR, Map.of());
         ConfigChangePlanner planner = new ConfigChangePlanner(broker(WITH_STORE));
 
         assertThat(refusal(() -> planner.newTopic(image, "a", Map.of(key, "true"))))
                 .isEmpty();
-        assertThat(refusal(() -> new ConfigChangePlanner(broker(Map.of())).newTopic(image, "a", Map.of(key, "true"))))
-                .contains("remote.storage.url");
+
         assertThat(refusal(() -> planner.newTopic(older, "a", Map.of(key, "true"))))
                 .contains("millrace cluster upgrade");
         assertThat(refusal(() -> planner.newTopic(image, "__consumer_offsets", Map.of(key, "true"))))
@@ -228,5 +227,16 @@ class TieredTopicRulesTest {
 
     private static TopicTiering tiering(EffectiveConfig broker, Map<String, String> own) {
         return TopicTiering.of(broker.topicValues(ClusterImage.EMPTY, own));
+    }
+
+    @Test
+    void onlyTieringNeedsAStoreBecauseRestorePointsAreTheDefault() {
+        ClusterImage image = image(FeatureLevel.TIERED_STORAGE, Map.of());
+        ConfigChangePlanner planner = new ConfigChangePlanner(broker(Map.of()));
+
+        assertThat(refusal(() -> planner.newTopic(image, "a", Map.of(ENABLE, "true"))))
+                .contains("remote.storage.url");
+        assertThat(refusal(() -> planner.newTopic(image, "a", Map.of("restore.point.enable", "true"))))
+                .isEmpty();
     }
 }

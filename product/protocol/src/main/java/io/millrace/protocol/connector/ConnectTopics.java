@@ -25,9 +25,14 @@ public final class ConnectTopics {
         return topic.startsWith(PREFIX + "offsets");
     }
 
+    /** Whether a topic has the states and errors of the connectors of a group of workers. */
+    public static boolean hasStatuses(String topic) {
+        return topic.startsWith(PREFIX + "status");
+    }
+
     /** Whether a group of workers keeps its configurations, offsets or statuses in a topic. */
     public static boolean isStorage(String topic) {
-        return hasConfigs(topic) || hasOffsets(topic) || topic.startsWith(PREFIX + "status");
+        return hasConfigs(topic) || hasOffsets(topic) || hasStatuses(topic);
     }
 
     /** The topic with the configurations of the group of workers that has this topic of offsets. */

@@ -1,8 +1,8 @@
 package io.millrace.replication.tiered;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.config.TopicTiering;
-import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.remote.log.Blocks;
 import io.millrace.remote.log.DamagedObjectException;
@@ -81,9 +81,9 @@ public record RemoteCopies(ObjectStore store, Executor blocking, Supplier<Cluste
     public boolean mayHaveRecords(TopicIdPartition id) {
         ClusterImage now = image.get();
         boolean isInPoints = now.remote().topic(id.topicId()).isPresent()
-                || TopicTiering.isTrue(
-                        now.configs(new ConfigResource(ConfigResource.Type.TOPIC, id.topic())),
-                        TopicConfigs.RESTORE_POINT_ENABLE);
+                || (!InternalTopics.contains(id.topic(), id.topicId())
+                        && TopicTiering.isInRestorePoints(
+                                id.topic(), now.configs(new ConfigResource(ConfigResource.Type.TOPIC, id.topic()))));
         return (isInPoints && now.remote().restorePoints().latest().isPresent())
                 || !now.remote()
                         .log(id.topicId(), id.partition())

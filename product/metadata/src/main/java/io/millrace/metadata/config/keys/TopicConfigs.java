@@ -308,9 +308,11 @@ public final class TopicConfigs {
                                 + " removed there; -2 means the whole retention size, -1 no limit. Set it to"
                                 + " bound the disk space of a topic.")
                         .from("log.local.retention.bytes"),
-                key(RESTORE_POINT_ENABLE, BOOLEAN, "false", ValidValues.any())
-                        .doc("Includes the records of a compacted topic in the restore points at remote.storage.url."
-                                + " Enable it for state that a restored cluster needs."));
+                key(RESTORE_POINT_ENABLE, BOOLEAN, "true", ValidValues.any())
+                        .doc(
+                                "Includes the records of the topic in the restore points, if the brokers have a remote.storage.url."
+                                        + " Turn it off for a topic that a restored cluster does not need. Tiered topics are always included,"
+                                        + " and the configurations of connectors only if their topic sets this key."));
     }
 
     /** The topic keys that validate either the keys or the values of records against the schema registry. */

@@ -34,6 +34,7 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.resource.PatternType;
@@ -60,8 +61,16 @@ class ClusterTransferTest {
     }
 
     private static String backup(MigrationBroker source, Path directory, TopicSelection topics) {
-        return succeeded(
-                new BackupRun(directory.toString(), new SilentListener()).save(source.logs(), topics, true, false));
+        return succeeded(new BackupRun(directory.toString(), new SilentListener())
+                .save(
+                        source.logs(),
+                        _ -> {
+                            throw new UnsupportedVersionException("no cut");
+                        },
+                        topics,
+                        true,
+                        false,
+                        false));
     }
 
     private static String restore(MigrationBroker target, Path directory) {
@@ -72,7 +81,7 @@ class ClusterTransferTest {
             MigrationBroker target, Path directory, TopicSelection topics, Map<String, String> topicConfig) {
         var settings = new CopySettings(Optional.empty(), Map.of(), true, true);
         return succeeded(new RestoreRun(directory, new SilentListener())
-                .restore(target.logs(), topics, topicConfig, settings, false));
+                .restore(target.logs(), topics, topicConfig, settings, false, false));
     }
 
     private static ClusterPolicies policies(MigrationBroker cluster) {
@@ -246,12 +255,15 @@ class ClusterTransferTest {
         try (var source = new MigrationBroker(directory.resolve("source"), Map.of());
                 var target = new MigrationBroker(directory.resolve("target"), Map.of())) {
             source.create("__millrace_connect_configs", 1, Map.of());
-            source.produce("__millrace_connect_configs", "password");
+            try (var producer = source.producer(Map.of())) {
+                producer.send(new ProducerRecord<>("__millrace_connect_configs", "connector-db", "{}"))
+                        .get();
+            }
             var without = new TopicSelection(List.of(), List.of("__millrace_connect_*"));
 
             assertThat(backup(source, directory.resolve("without"), without)).doesNotContain("connectors");
-            assertThat(backup(source, directory.resolve("with"), ALL)).contains("connectors, with all passwords");
-            assertThat(restore(target, directory.resolve("with"))).contains("The next worker starts them");
+            assertThat(backup(source, directory.resolve("with"), ALL)).contains("connectors, without the passwords");
+            assertThat(restore(target, directory.resolve("with"))).contains("restored stopped", "connector resume");
         }
     }
 

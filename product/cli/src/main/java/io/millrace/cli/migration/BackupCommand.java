@@ -7,6 +7,7 @@ import io.millrace.migration.backup.BackupRun;
 import java.util.concurrent.CancellationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code millrace backup}. */
@@ -15,8 +16,8 @@ import picocli.CommandLine.Parameters;
         header = "Save topics and metadata of a running cluster in a file.",
         description = """
         Saves the records that exist when it starts, topic configurations, offsets of groups, schemas, ACLs, quotas,
-        dynamic configuration and the names of users. It saves no passwords of users. Passwords that are written in the
-        configurations of connectors are saved as they are. Clients can keep working.\
+        dynamic configuration and the names of users. It saves no passwords of users, and those of connectors only with
+            --with-passwords. Clients can keep working.\
         """,
         footer = OmissionOption.HELP + """
 
@@ -36,6 +37,11 @@ public final class BackupCommand extends TransferCommand {
     @Mixin
     SchemasOption schemas = new SchemasOption();
 
+    @Option(
+            names = "--with-passwords",
+            description = "Also save the passwords that are written in the configurations of connectors.")
+    boolean withPasswords;
+
     @Mixin
     OmissionOption omissions = new OmissionOption();
 
@@ -49,7 +55,13 @@ public final class BackupCommand extends TransferCommand {
         signal.onSignal(backup::stop);
         int exitCode = ExitCode.FAILED;
         try (var source = connect(client)) {
-            exitCode = printReport(backup.save(source, topics.selection(), !schemas.excluded, omissions.allowed));
+            exitCode = printReport(backup.save(
+                    source,
+                    new BrokerCut(source),
+                    topics.selection(),
+                    !schemas.excluded,
+                    withPasswords,
+                    omissions.allowed));
         } catch (CancellationException e) {
             warning("Stopped. No backup was written.");
         } finally {

@@ -34,7 +34,7 @@ import picocli.CommandLine.Parameters;
         description = """
         Restores topics, records with their offsets and timestamps, the offsets of groups, and schemas with their ids.
         Without --topic it also restores ACLs, quotas and dynamic configuration. It leaves out topics that have other records,
-        and continues where it stopped when you run it again.
+        and continues where it stopped when you run it again. Connectors and submitted queries are restored stopped.
 
         A URL is the remote.storage.url of the lost cluster. The target must be a new cluster with the same URL, which no
         producer has used yet. Old segments stay in the store. Credentials come from the usual AWS sources.\
@@ -65,6 +65,12 @@ public final class RestoreCommand extends TransferCommand {
                     "Topic configuration that replaces the saved one. retention.ms=-1 keeps records that have expired since the backup.")
     Map<String, String> config = new LinkedHashMap<>();
 
+    @Option(
+            names = "--allow-expired",
+            description =
+                    "Restore although half of a topic's records or more are older than its retention.ms. The broker deletes them.")
+    boolean allowExpired;
+
     @Mixin
     TargetOptions options = new TargetOptions();
 
@@ -90,8 +96,8 @@ public final class RestoreCommand extends TransferCommand {
         }
         var restore = new RestoreRun(Path.of(source), this);
         try (var target = connect(client)) {
-            return printReport(
-                    restore.restore(target, topics.selection(), config, options.settings(), omissions.allowed));
+            return printReport(restore.restore(
+                    target, topics.selection(), config, options.settings(), omissions.allowed, allowExpired));
         }
     }
 
@@ -102,7 +108,8 @@ public final class RestoreCommand extends TransferCommand {
                 Optional.ofNullable(bucket.point),
                 topics.selection(),
                 config,
-                omissions.allowed);
+                omissions.allowed,
+                allowExpired);
         try (var target = connect(client)) {
             return printReport(new PointRestore(target, choices, this).run(options.settings(), Amounts::duration));
         }

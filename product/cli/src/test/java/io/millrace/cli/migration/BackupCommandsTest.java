@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.TransferListener;
 import io.millrace.migration.cluster.ClusterPolicies;
+import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.PolicyReader;
+import io.millrace.migration.cluster.SnapshotReader;
 import io.millrace.migration.cluster.TransferWarnings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -57,15 +60,18 @@ class BackupCommandsTest {
         target.close();
     }
 
-    private static ClusterPolicies policies(LocalCluster cluster) {
-        var warnings = new TransferWarnings(new TransferListener() {
+    private static TransferWarnings silent() {
+        return new TransferWarnings(new TransferListener() {
             @Override
             public void progress(String status) {}
 
             @Override
             public void warning(String warning) {}
         });
-        return new PolicyReader(cluster.logs().admin(), "cluster", true, warnings).read(ClusterPolicies.NONE);
+    }
+
+    private static ClusterPolicies policies(LocalCluster cluster) {
+        return new PolicyReader(cluster.logs().admin(), "cluster", true, silent()).read(ClusterPolicies.NONE);
     }
 
     @Test
@@ -137,15 +143,94 @@ class BackupCommandsTest {
     }
 
     @Test
-    void warnsOfRecordsThatRetentionIsGoingToDelete(@TempDir Path directory) throws Exception {
+    void refusesRecordsThatRetentionWouldDeleteUntilTheUserChooses(@TempDir Path directory) throws Exception {
         try (var producer = source.producer(Map.of())) {
-            source.run("topic create ancient --config retention.ms=-1");
-            producer.send(new ProducerRecord<>("ancient", 0, 1000L, "k", "v")).get();
+            for (String topic : List.of("ancient", "archive")) {
+                source.run("topic create " + topic + " --config retention.ms=-1");
+                producer.send(new ProducerRecord<>(topic, 0, 1000L, "k", "v")).get();
+            }
         }
-        source.run("backup " + directory + " --topic ancient");
+        source.run("backup " + directory + " --topic ancient,archive");
+        String restore = "restore " + directory + " --topic ancient --config retention.ms=60000";
 
-        assertThat(target.run("restore " + directory + " --topic ancient --config retention.ms=60000"))
-                .contains("older than their retention.ms, which the broker deletes: ancient");
+        assertThat(target.run(ExitCode.FAILED, restore))
+                .contains("1 of 1 in ancient", "--allow-expired", "--config retention.ms=-1");
+        assertThat(target.image().topic("ancient")).isEmpty();
+        assertThat(target.run(restore + " --allow-expired")).contains("Restored 1 record");
+        target.run("restore " + directory + " --topic archive");
+        assertThat(target.read("archive")).containsExactly("0:v");
+    }
+
+    @Test
+    void restoresABusyTopicWhoseOldestRecordsHaveJustExpired(@TempDir Path directory) throws Exception {
+        try (var producer = source.producer(Map.of())) {
+            for (int days = 8; days >= 0; days -= 2) {
+                long timeMs = System.currentTimeMillis() - Duration.ofDays(days).toMillis();
+                producer.send(new ProducerRecord<>("busy", 0, timeMs, "k", "v")).get();
+            }
+        }
+        source.run("backup " + directory + " --topic busy");
+
+        assertThat(target.run("restore " + directory + " --topic busy"))
+                .contains("Restored 5 records", "1 of 5 in busy");
+    }
+
+    @Test
+    void failsIfTheUserMayNotSeeAllChosenTopics(@TempDir Path directory) throws Exception {
+        Map<String, String> settings = Map.of("super.users", "User:admin", "allow.everyone.if.no.acl.found", "true");
+        try (var guarded = new LocalCluster(directory.resolve("guarded"), settings)) {
+            guarded.produce("shop.orders", "a");
+            guarded.produce("hr.salaries", "b");
+            var hidden = new ResourcePattern(ResourceType.TOPIC, "hr.", PatternType.PREFIXED);
+            var owner = new AccessControlEntry("User:hr", "*", AclOperation.READ, AclPermissionType.ALLOW);
+            guarded.logs()
+                    .admin()
+                    .createAcls(List.of(new AclBinding(hidden, owner)))
+                    .all()
+                    .get();
+
+            assertThat(guarded.run(ExitCode.FAILED, "backup " + directory.resolve("all")))
+                    .contains("may not see all topics", "hr.*");
+            assertThat(target.run(
+                            ExitCode.FAILED,
+                            "migrate --once --topic *.* --from " + guarded.bootstrap() + " --exclude shop.*"))
+                    .contains("hr.*", "Not ready");
+            guarded.run("backup " + directory.resolve("others") + " --exclude hr.*");
+            guarded.run("backup " + directory.resolve("shop") + " --topic shop.*");
+        }
+    }
+
+    @Test
+    void laterMigrationIsNotReadyWhileTheTargetHasARevokedAcl(@TempDir Path directory) throws Exception {
+        try (var from = new LocalCluster(directory.resolve("from"), Map.of("super.users", "User:ANONYMOUS"));
+                var to = new LocalCluster(directory.resolve("to"), Map.of("super.users", "User:ANONYMOUS"))) {
+            String migrate = "migrate --once --from " + from.bootstrap();
+            from.produce("orders", "a");
+            from.run("acl add --user ann --topic orders --describe");
+            from.run("acl add --user bob --topic orders --describe");
+            to.run(migrate);
+            assertThat(to.run(migrate)).contains("Ready to switch");
+
+            from.run("acl remove --user ann --topic orders --describe");
+
+            assertThat(to.run(ExitCode.FAILED, migrate)).contains("User:ann", "Not ready to switch");
+            assertThat(to.run(migrate + " --allow-incomplete")).contains("Ready to switch");
+            to.run("acl remove --user ann --topic orders --describe");
+            assertThat(to.run(migrate)).contains("Ready to switch");
+        }
+    }
+
+    @Test
+    void cutOfABusyClusterHasTheLaterEndsAndOffsetsOfGroups() throws Exception {
+        source.produce("cut", "a");
+        var reader = new SnapshotReader(source.logs(), silent());
+        ClusterSnapshot earlier = reader.snapshot(reader.topics(List.of("cut")), ClusterPolicies.NONE);
+        source.produce("cut", "b", "c");
+        source.run("consume cut --group cutters --count 2");
+
+        assertThat(new BrokerCut(source.logs()).take(earlier))
+                .isNotEqualTo(earlier)
+                .isEqualTo(reader.snapshot(earlier.topics(), ClusterPolicies.NONE));
     }
 
     @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.protocol.connector.ConnectTopics;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ConnectorTransferTest {
     private static final String CONFIGS = ConnectTopics.PREFIX + "configs";
     private static final String OFFSETS = ConnectTopics.PREFIX + "offsets";
+
+    private static final String STOPPED = "{\"state\":\"PAUSED\",\"state.v2\":\"STOPPED\"}";
 
     private static LocalCluster withWorkerTopics(Path data, String sessionKey) throws Exception {
         var cluster = new LocalCluster(data, Map.of());
@@ -132,7 +135,32 @@ class ConnectorTransferTest {
                     .get();
             target.run("restore " + backup);
 
-            assertThat(target.read(CONFIGS)).containsExactly("0:target key", "1:files");
+            assertThat(target.read(CONFIGS)).containsExactly("0:target key", "1:" + STOPPED, "2:files");
+        }
+    }
+
+    @Test
+    void restoresConnectorsStoppedAndWithPasswordsOnlyIfAsked(@TempDir Path data) throws Exception {
+        String config = "{\"properties\":{\"db.password\":\"hunter2\",\"api.token\":\"${env:TOKEN}\"}}";
+        try (var source = withWorkerTopics(data.resolve("source"), "source key");
+                var target = new LocalCluster(data.resolve("target"), Map.of())) {
+            write(source, CONFIGS, "connector-db", config);
+            write(source, CONFIGS, "task-db-0", config);
+            Path plain = data.resolve("plain.backup");
+            Path secret = data.resolve("secret.backup");
+            source.run("backup " + plain);
+            source.run("backup " + secret + " --with-passwords");
+
+            assertThat(plain).content(StandardCharsets.ISO_8859_1).doesNotContain("hunter2");
+            assertThat(secret).content(StandardCharsets.ISO_8859_1).contains("hunter2");
+            assertThat(target.run("restore " + plain)).contains("restored stopped", "passwords of connector db");
+            target.run("restore " + plain);
+            assertThat(target.read(CONFIGS))
+                    .containsExactly("0:" + STOPPED, "1:" + config.replace("hunter2", "[hidden]"));
+
+            List<String> running = source.read(CONFIGS);
+            source.run("restore " + plain);
+            assertThat(source.read(CONFIGS)).as("a restore into the original").isEqualTo(running);
         }
     }
 }

@@ -144,8 +144,8 @@ class PointRestoreTest {
     /** Leaves a committed and an aborted transaction whose records are remote and whose markers are in the tail, and an open one. */
     private void fill(LocalCluster source) throws Exception {
         source.run("topic create events" + TIERED);
-        source.run("topic create state --config cleanup.policy=compact --config restore.point.enable=true");
-        source.run("topic create scratch");
+        source.run("topic create state --config cleanup.policy=compact");
+        source.run("topic create scratch --config restore.point.enable=false");
         source.produce("events", "deleted", "first");
         source.produce("state", "a", "b");
         source.produce("scratch", "lost");
@@ -200,7 +200,7 @@ class PointRestoreTest {
         LocalCluster second = start();
         String output = second.run("restore " + url() + " --verify");
 
-        assertThat(output).contains(" s ago", "cluster " + first, "restore.point.enable: scratch.");
+        assertThat(output).contains(" s ago", "cluster " + first, "restore.point.enable=false: scratch.");
         assertThat(second.read("events")).isEqualTo(expected);
         assertThat(second.read("state")).containsExactly("0:a", "1:b");
         assertThat(second.read("scratch")).isEmpty();
@@ -265,6 +265,9 @@ class PointRestoreTest {
         LocalCluster target = start();
         assertThat(target.run("restore " + url() + " --verify --point " + oldest))
                 .contains("erased from restore point " + oldest + ": secret.");
+        assertThat(BucketBrokers.pointer(target, "events").inheritedBytes())
+                .as("the original has deleted these segments")
+                .isZero();
         assertThat(target.read("events")).isEqualTo(expected);
 
         empty.run(advice.replaceFirst("(?s).*(config set \\S+history=[\\w-]+).*", "$1"));

@@ -7,6 +7,8 @@ import static io.millrace.cli.migration.BucketBrokers.produce;
 import static io.millrace.cli.migration.BucketBrokers.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.command.ExitCode;
+import io.millrace.protocol.connector.ConnectTopics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -87,7 +89,7 @@ class RestoredSettingsTest {
     }
 
     @Test
-    void warnsOfExpiredRecordsInRemoteSegments() throws Exception {
+    void namesTheFewExpiredRecordsInRemoteSegments() throws Exception {
         LocalCluster source = bucket.start("source", POINT_INTERVAL, "100");
         source.run("topic create events -c retention.ms=-1" + TIERED);
         try (var producer = source.producer(Map.of())) {
@@ -98,6 +100,41 @@ class RestoredSettingsTest {
         bucket.segment(source, "events", 1);
 
         assertThat(replace(source).run("restore " + bucket.url() + " --config retention.ms=86400000"))
-                .contains("older than their retention.ms, which the broker deletes: events");
+                .contains("older than their topic's retention.ms: 1 of 3 in events");
+    }
+
+    @Test
+    void refusesAPointWhoseRecordsHaveExpired() throws Exception {
+        LocalCluster source = bucket.start("source", POINT_INTERVAL, "100");
+        source.run("topic create events" + TIERED);
+        produce(source, "events", 0, 3);
+        bucket.segment(source, "events", 1);
+        LocalCluster target = replace(source);
+
+        assertThat(target.run(ExitCode.FAILED, "restore " + bucket.url() + " --config retention.ms=0"))
+                .contains("3 of 3 in events", "Nothing was changed");
+        assertThat(target.image().topic("events")).isEmpty();
+    }
+
+    @Test
+    void pointHasConnectorsOnlyIfTheirTopicOptsInAndRestoresThemStopped() throws Exception {
+        String hidden = ConnectTopics.PREFIX + "configs";
+        String included = hidden + "_other";
+        LocalCluster source = bucket.start("source", POINT_INTERVAL, "100");
+        source.run("topic create " + hidden + " -c cleanup.policy=compact");
+        source.run("topic create " + included + " -c cleanup.policy=compact -c restore.point.enable=true");
+        source.produce(hidden, "connector-secret");
+        source.produce(included, "connector-db");
+        LocalCluster target = replace(source);
+
+        assertThat(target.run(ExitCode.FAILED, "restore " + bucket.url()))
+                .contains("lacks the connectors and submitted queries in " + hidden + ',');
+        target.run("restore " + bucket.url() + " --allow-incomplete");
+
+        assertThat(target.read(hidden)).isEmpty();
+        assertThat(target.read(included))
+                .satisfiesExactly(
+                        state -> assertThat(state).contains("STOPPED"),
+                        config -> assertThat(config).isEqualTo("1:connector-db"));
     }
 }

@@ -9,6 +9,7 @@ import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.cluster.ClusterIdentity;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.HiddenResources;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.cluster.SnapshotReader;
 import io.millrace.migration.cluster.TopicDefinition;
@@ -16,8 +17,10 @@ import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.BatchCounts;
+import io.millrace.migration.records.BatchProgress;
 import io.millrace.migration.records.BatchSource;
 import io.millrace.migration.records.ClusterLogs;
+import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.migration.schemas.ClusterSchemas;
 import io.millrace.protocol.connector.ConnectTopics;
@@ -27,9 +30,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.function.BiPredicate;
+import java.util.function.Supplier;
 
 /** Saves a running cluster in a file. Any thread may stop it. */
 public final class BackupRun {
+    private static final int COMPACTED_ROUNDS_MAX = 5;
+
     private final Path file;
     private final PartitionWorkers workers;
     private final TransferWarnings warnings;
@@ -46,12 +55,24 @@ public final class BackupRun {
         workers.stop();
     }
 
+    /** @param withPasswords whether to save the passwords in the configurations of connectors */
     public TransferReport save(
-            ClusterLogs source, TopicSelection selection, boolean withSchemas, boolean allowIncomplete) {
+            ClusterLogs source,
+            CommitCut cut,
+            TopicSelection selection,
+            boolean withSchemas,
+            boolean withPasswords,
+            boolean allowIncomplete) {
         try (var writer = new BackupWriter(file)) {
             await(source.admin().describeCluster().nodes()); // reports a wrong security protocol without retries
             ClusterIdentity before = RequestRetries.call(() -> ClusterIdentity.read(source.admin()));
-            ClusterSnapshot snapshot = snapshot(source, selection);
+            Supplier<ClusterSnapshot> snapshots = snapshots(source, cut, selection);
+            ClusterSnapshot first = snapshots.get();
+            BatchSource byIds = source.byTopicIds(first.topicIds());
+            BatchSource logs = withPasswords ? byIds : new WithoutPasswords(byIds);
+            var saved = new BatchCounts();
+            ClusterSnapshot snapshot = saveCompacted(
+                    first, snapshots, (range, progress) -> writer.save(logs, range, saved.andThen(progress)));
             // After the offsets are fixed, so that no saved record lacks its schema.
             Optional<RegistryExport<BackupCatalogueV2.SchemaPage>> schemas =
                     withSchemas ? new ClusterSchemas(source).export(writer::saveSchemas, warnings) : Optional.empty();
@@ -60,20 +81,20 @@ public final class BackupRun {
                         throw new MigrationException(
                                 "The cluster " + change + ". No backup was written. Check --bootstrap.");
                     });
-            BatchSource logs = source.byTopicIds(snapshot.topicIds());
-            var saved = new BatchCounts();
-            workers.run(
-                    "Saving",
-                    snapshot.ranges(),
-                    (range, progress) -> writer.save(logs, range, saved.andThen(progress)));
+            workers.run("Saving", snapshot.ranges(), (range, progress) -> {
+                writer.save(logs, range, saved.andThen(progress));
+                writer.end(logs, range);
+            });
             writer.finish(snapshot, schemas.map(RegistryExport::pages).orElse(List.of()));
             var report = new TransferReport("Saved", saved, snapshot, warnings, allowIncomplete);
             schemas.ifPresent(
                     export -> report.add(String.format(Locale.ROOT, "Schema versions: %,d.", export.versions())));
             report.put("schemaVersions", schemas.map(RegistryExport::versions).orElse(0));
             if (snapshot.topicNames().stream().anyMatch(ConnectTopics::hasConfigs)) {
-                report.add("It has the configurations of connectors, with all passwords that are written in them."
-                        + " To leave them out, add --exclude '" + ConnectTopics.PREFIX + "*'.");
+                report.add(
+                        withPasswords
+                                ? "It has the configurations of connectors, with all passwords that are written in them."
+                                : "It has the configurations of connectors, without the passwords that are written in them. --with-passwords saves those too.");
             }
             report.add("The backup is in " + file);
             report.put("file", file.toString());
@@ -83,11 +104,47 @@ public final class BackupRun {
         }
     }
 
-    private ClusterSnapshot snapshot(ClusterLogs source, TopicSelection selection) {
+    /**
+     * Saves the compacted partitions, and returns the snapshot that the backup ends with. Compaction can replace a record that is not saved yet
+     * with one behind the snapshot, and the backup would lack that key. So these partitions are read on to later snapshots, until none can have
+     * lost a record in this way.
+     */
+    private ClusterSnapshot saveCompacted(
+            ClusterSnapshot first, Supplier<ClusterSnapshot> later, BiPredicate<PartitionRange, BatchProgress> save) {
+        ClusterSnapshot snapshot = first;
+        for (int round = 1; ; round++) {
+            Set<String> overtaken = new ConcurrentSkipListSet<>();
+            workers.run(
+                    "Saving compacted topics",
+                    snapshot.ranges().stream().filter(PartitionRange::compacted).toList(),
+                    (range, progress) -> {
+                        if (!save.test(range, progress)) {
+                            overtaken.add(range.partition().topic());
+                        }
+                    });
+            if (overtaken.isEmpty()) {
+                return snapshot;
+            }
+            if (round == COMPACTED_ROUNDS_MAX) {
+                warnings.addOmission(
+                        "The backup may lack keys of these topics, because compaction keeps overtaking it: "
+                                + String.join(", ", overtaken) + ". Raise their min.compaction.lag.ms.");
+                return snapshot;
+            }
+            snapshot = later.get();
+        }
+    }
+
+    private Supplier<ClusterSnapshot> snapshots(ClusterLogs source, CommitCut cut, TopicSelection selection) {
         var reader = new SnapshotReader(source, warnings);
         List<TopicDefinition> topics = reader.topics(selection);
         ClusterPolicies policies = new PolicyReader(source.admin(), "cluster", selection.isWholeCluster(), warnings)
                 .read(ClusterPolicies.NONE);
-        return ConsistentSnapshot.take(source.admin(), () -> reader.snapshot(topics, policies), warnings);
+        var hidden = new HiddenResources(source.admin(), warnings);
+        hidden.checkTopics(selection);
+        if (selection.isWholeCluster()) {
+            hidden.checkGroups();
+        }
+        return () -> ConsistentSnapshot.take(source.admin(), () -> reader.snapshot(topics, policies), cut, warnings);
     }
 }

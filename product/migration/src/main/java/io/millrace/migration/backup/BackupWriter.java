@@ -31,6 +31,8 @@ final class BackupWriter implements AutoCloseable {
     private final List<BackupCatalogueV1.Chunk> chunks = new ArrayList<>();
     private final Map<TopicPartition, PartitionRange> ranges = new ConcurrentHashMap<>();
 
+    private final Map<TopicPartition, Saved> partitions = new ConcurrentHashMap<>();
+
     BackupWriter(Path file) throws IOException {
         this.file = file;
         this.directory = Files.createDirectories(
@@ -39,23 +41,42 @@ final class BackupWriter implements AutoCloseable {
         this.channel = FileChannel.open(partial, StandardOpenOption.WRITE).position(BackupFormatV1.HEADER_SIZE);
     }
 
-    /** Saves a partition, with an abort marker for each transaction that is open at its end. No coordinator would end those after a restore. */
-    void save(BatchSource source, PartitionRange range, BatchProgress progress) {
-        Map<Long, Short> openTransactions = new TreeMap<>();
-        long offset = range.start();
+    /** The part of a partition that is in the file. */
+    private static final class Saved {
+        private final Map<Long, Short> openTransactions = new TreeMap<>();
+        private long end;
+    }
+
+    /**
+     * Saves the part of a range that earlier calls have not. One thread at a time saves a partition.
+     *
+     * @return false if compaction may have replaced one of these records with one behind the range
+     */
+    boolean save(BatchSource source, PartitionRange range, BatchProgress progress) {
+        Saved saved = partitions.computeIfAbsent(range.partition(), _ -> new Saved());
+        boolean hasGap = false;
+        long offset = Math.max(saved.end, range.start());
         while (offset < range.end()) {
             List<ByteBuffer> batches = source.read(range.from(offset));
+            hasGap |= RawBatches.haveGap(batches, offset);
             if (batches.isEmpty()) {
                 break;
             }
-            batches.forEach(batch -> track(batch, openTransactions));
+            batches.forEach(batch -> track(batch, saved.openTransactions));
             writeChunk(range.partition(), batches);
             long end = RawBatches.endOffset(batches.getLast());
             progress.advanced(end - offset, batches);
             offset = end;
         }
-        long end = Math.max(offset, range.end());
-        for (Map.Entry<Long, Short> open : openTransactions.entrySet()) {
+        saved.end = Math.max(offset, range.end());
+        return !range.compacted() || !hasGap || source.endOffset(range.partition()) <= saved.end;
+    }
+
+    /** Ends a saved partition with an abort marker for each open transaction. No coordinator would end those after a restore. */
+    void end(BatchSource source, PartitionRange range) {
+        Saved saved = Objects.requireNonNull(partitions.remove(range.partition()));
+        long end = saved.end;
+        for (Map.Entry<Long, Short> open : saved.openTransactions.entrySet()) {
             writeChunk(range.partition(), List.of(RawBatches.abortMarker(end++, open.getKey(), open.getValue())));
         }
         // Retention may have overtaken the reads. The saved range must not contain that gap.

@@ -14,12 +14,14 @@ import java.util.function.Supplier;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TransactionListing;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 
 /**
  * Takes a snapshot that divides no committed transaction. The markers of a transaction reach its partitions one by one. So
- * the offsets count only if the coordinators show that no transaction has committed while they were read.
+ * the offsets count only if the coordinators show that no transaction has committed while they were read. A busy cluster is
+ * asked for a {@link CommitCut} instead.
  */
 final class ConsistentSnapshot {
     private static final Duration LIMIT = Duration.ofSeconds(15);
@@ -30,11 +32,13 @@ final class ConsistentSnapshot {
     /** The fields of a transaction's description, of which a commit changes at least one. */
     private record Stage(TransactionState state, long producerId, int epoch, OptionalLong startTimeMs) {}
 
-    static ClusterSnapshot take(Admin admin, Supplier<ClusterSnapshot> read, TransferWarnings warnings) {
+    static ClusterSnapshot take(Admin admin, Supplier<ClusterSnapshot> read, CommitCut cut, TransferWarnings warnings) {
+        warnings.resolve(RISK);
         long startNanos = System.nanoTime();
-        try {
-            Map<String, Stage> before = stages(admin);
-            do {
+        String problem;
+        do {
+            try {
+                Map<String, Stage> before = stages(admin);
                 ClusterSnapshot snapshot = read.get();
                 Map<String, Stage> after = stages(admin);
                 if (after.equals(before)
@@ -42,13 +46,21 @@ final class ConsistentSnapshot {
                                 .noneMatch(stage -> stage.state() == TransactionState.PREPARE_COMMIT)) {
                     return snapshot;
                 }
-                before = after;
-            } while (System.nanoTime() - startNanos < LIMIT.toNanos());
-            warnings.add(RISK + "they committed without a pause for " + LIMIT.toSeconds()
-                    + " s. Pause the transactional producers while a backup starts.");
-        } catch (UnsupportedVersionException | TransactionalIdNotFoundException e) {
-            warnings.add(RISK + e.getMessage());
-        }
+                try {
+                    return cut.take(snapshot);
+                } catch (KafkaException e) {
+                    problem = "they committed without a pause for " + LIMIT.toSeconds()
+                            + " s, and the cluster did not hold them back (" + e.getMessage()
+                            + "). Use a user with Alter on the cluster, or pause the transactional producers while a backup starts.";
+                }
+            } catch (TransactionalIdNotFoundException e) {
+                problem = String.valueOf(e.getMessage());
+            } catch (UnsupportedVersionException e) {
+                problem = String.valueOf(e.getMessage());
+                break;
+            }
+        } while (System.nanoTime() - startNanos < LIMIT.toNanos());
+        warnings.addOmission(RISK, RISK + problem);
         return read.get();
     }
 

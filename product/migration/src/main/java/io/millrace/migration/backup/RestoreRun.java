@@ -6,6 +6,7 @@ import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.ExpiredRecords;
 import io.millrace.migration.cluster.StoppedTopics;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.cluster.TransferReport;
@@ -13,7 +14,6 @@ import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.migration.schemas.SchemaImport;
-import io.millrace.protocol.connector.ConnectTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
@@ -43,7 +43,8 @@ public final class RestoreRun {
             TopicSelection selection,
             Map<String, String> topicConfig,
             CopySettings settings,
-            boolean allowIncomplete) {
+            boolean allowIncomplete,
+            boolean allowExpired) {
         topicConfig.forEach(TopicConfigs.catalogue()::parse);
         try (FileChannel channel = FileChannel.open(file)) {
             var backup = new BackupReader(file, channel);
@@ -51,6 +52,11 @@ public final class RestoreRun {
             ClusterSnapshot chosen = all.only(selection.select(all.topicNames()))
                     .with(selection.isWholeCluster() ? all.policies() : ClusterPolicies.NONE);
             var warnings = new TransferWarnings(listener);
+            new ExpiredRecords(allowExpired, warnings)
+                    .check(
+                            chosen,
+                            (range, hasExpired) -> ExpiredRecords.read(backup, range, hasExpired),
+                            System.currentTimeMillis());
             var copy = new ClusterCopy(
                     backup,
                     "",
@@ -64,13 +70,8 @@ public final class RestoreRun {
                 schemas.check(backup.schemaPages());
                 schemas.restore(backup.schemaPages());
             }
+            copy.restoreConnectorsStopped(chosen);
             copy.copy(chosen);
-            copy.warnOfExpiredRecords(chosen, System.currentTimeMillis());
-            if (chosen.topicNames().stream().anyMatch(ConnectTopics::hasConfigs)) {
-                warnings.add("The connectors are restored too. The next worker starts them, with the same databases"
-                        + " and other systems. If this cluster is only a copy, first delete the topics "
-                        + ConnectTopics.PREFIX + "*.");
-            }
             long verified = copy.verify(chosen);
             var report = new TransferReport("Restored", copy.copied(), chosen, warnings, allowIncomplete);
             report.put("stoppedTopics", warnings.stoppedTopics());

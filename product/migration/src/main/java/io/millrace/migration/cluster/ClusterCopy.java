@@ -11,9 +11,7 @@ import io.millrace.migration.records.LogComparison;
 import io.millrace.migration.records.PartitionCopy;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
-import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.connector.ConnectTopics;
-import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +42,7 @@ public final class ClusterCopy {
     private final PolicyCopy policies;
     private final BatchCounts copied = new BatchCounts();
     private final Map<TopicPartition, PartitionCopy> partitions = new ConcurrentHashMap<>();
-    private final Map<String, Long> oldestTimestamps = new ConcurrentHashMap<>();
+
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     /** The partitions that the target is known to have. */
     private final Set<TopicPartition> prepared = new HashSet<>();
@@ -88,6 +86,19 @@ public final class ClusterCopy {
         copyRecords(running(snapshot));
         copyStartOffsets(running(snapshot).ranges());
         copyGroupsAndPolicies(running(snapshot));
+        copyConnectors(snapshot);
+    }
+
+    /** Lets the connectors of a snapshot arrive stopped, so that a trial does not write to the systems of the original. Call it before any copy. */
+    public void restoreConnectorsStopped(ClusterSnapshot snapshot) {
+        snapshot.topicNames().stream().filter(ConnectTopics::hasConfigs).forEach(topic -> {
+            connectors.addStopped(topic);
+            handledStops.add(topic);
+        });
+    }
+
+    /** Copies the topics of Connect that are no exact copies. */
+    public void copyConnectors(ClusterSnapshot snapshot) {
         connectors.copy(snapshot);
     }
 
@@ -166,6 +177,11 @@ public final class ClusterCopy {
                 .filter(range -> position(range) != range.end())
                 .map(range -> range.from(position(range)))
                 .toList();
+        Map<String, Long> tombstoneRetentionMs = snapshot.topics().stream()
+                .filter(TopicDefinition::compacted)
+                .collect(Collectors.toMap(TopicDefinition::name, TopicDefinition::tombstoneRetentionMs));
+        Map<TopicPartition, PartitionRange> whole =
+                snapshot.ranges().stream().collect(Collectors.toMap(PartitionRange::partition, range -> range));
         workers.run(
                 "Copying",
                 missing,
@@ -173,10 +189,11 @@ public final class ClusterCopy {
                         range.partition().topic(),
                         () -> partitions
                                 .computeIfAbsent(range.partition(), _ -> new PartitionCopy(source, target, range, 0))
-                                .copy(range, copied.andThen((offsets, batches) -> {
-                                    noteTimestamps(range.partition().topic(), batches);
-                                    progress.advanced(offsets, batches);
-                                }))));
+                                .copy(
+                                        whole.getOrDefault(range.partition(), range),
+                                        tombstoneRetentionMs.getOrDefault(
+                                                range.partition().topic(), 0L),
+                                        copied.andThen(progress))));
     }
 
     /** Sets the offsets of groups, also where the target has later ones. A group with members in the target keeps its own. Returns the groups that have not got them. */
@@ -193,32 +210,6 @@ public final class ClusterCopy {
     public void copyGroupsAndPolicies(ClusterSnapshot snapshot) {
         groups.copy(snapshot.groups(), true);
         policies.copy(snapshot.policies());
-    }
-
-    private void noteTimestamps(String topic, List<ByteBuffer> batches) {
-        batches.stream()
-                .mapToLong(batch -> RecordBatchFormat.maxTimestamp(batch, 0))
-                .filter(timestamp -> timestamp >= 0)
-                .min()
-                .ifPresent(oldest -> noteTimestamp(topic, oldest));
-    }
-
-    /** Lets {@link #warnOfExpiredRecords} know of records, also of those that the target gets without a copy. */
-    public void noteTimestamp(String topic, long timestampMs) {
-        oldestTimestamps.merge(topic, timestampMs, Math::min);
-    }
-
-    /** Warns of the topics whose retention is going to delete copied records at once. */
-    public void warnOfExpiredRecords(ClusterSnapshot snapshot, long nowMs) {
-        List<String> expired = snapshot.topics().stream()
-                .filter(topic -> nowMs - oldestTimestamps.getOrDefault(topic.name(), nowMs) > topic.retentionMs())
-                .map(TopicDefinition::name)
-                .toList();
-        if (!expired.isEmpty()) {
-            warnings.add("These topics have records that are older than their retention.ms, which the broker deletes: "
-                    + String.join(", ", expired)
-                    + ". To keep them, delete the topics and restore them with --config retention.ms=-1.");
-        }
     }
 
     /**

@@ -15,24 +15,57 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides which records add the connectors of a source to a topic that the target's own workers have used. Pure.
  *
- * @param keys whose values in the source are to be written, in this order
+ * @param records to be written, in this order
  * @param kept the connectors for which the target has written other values, which stay
+ * @param stopped the connectors that the records add as stopped ones
  */
-record ConnectorChanges(List<Bytes> keys, Set<String> kept) {
+record ConnectorChanges(List<Change> records, Set<String> kept, Set<String> stopped) {
     private static final String CONFIG = "connector-";
     private static final String STATE = "target-state-";
     private static final JsonMapper JSON = new JsonMapper();
+
+    /** As a worker writes it. Workers from before Kafka 3.5 know only the first field. */
+    private static final String STOPPED = "{\"state\":\"PAUSED\",\"state.v2\":\"STOPPED\"}";
+
+    /** @param value null for a tombstone */
+    record Change(Bytes key, @Nullable Bytes value) {}
+
+    /** Adds the connectors that the target lacks. Each follows its state, so that it does not start after an interrupted restore either. */
+    static ConnectorChanges ofRestoredConfigs(Map<Bytes, Value> source, Map<Bytes, Value> target) {
+        List<Change> records = new ArrayList<>();
+        Set<String> kept = new TreeSet<>();
+        Set<String> stopped = new TreeSet<>();
+        new TreeMap<>(source)
+                .forEach((key, wanted) -> name(key, CONFIG)
+                        .filter(_ -> wanted.bytes() != null)
+                        .ifPresent(name -> {
+                            Value present = target.get(key);
+                            if (present == null || present.bytes() == null) {
+                                records.add(new Change(
+                                        Bytes.wrap(Utils.utf8(STATE + name)), Bytes.wrap(Utils.utf8(STOPPED))));
+                                records.add(new Change(key, wanted.bytes()));
+                                stopped.add(name);
+                            } else if (!Objects.equals(wanted.bytes(), present.bytes())) {
+                                kept.add(name);
+                            }
+                        }));
+        return new ConnectorChanges(records, kept, stopped);
+    }
 
     /** Leaves out tasks and session keys, which a worker generates. A state precedes its connector, so that a paused one does not start. */
     static ConnectorChanges ofConfigs(Map<Bytes, Value> source, Map<Bytes, Value> target) {
         ConnectorChanges configs = of(source, target, key -> name(key, CONFIG), Set.of());
         ConnectorChanges states = of(source, target, key -> name(key, STATE), configs.kept());
         return new ConnectorChanges(
-                Stream.concat(states.keys().stream(), configs.keys().stream()).toList(), states.kept());
+                Stream.concat(states.records().stream(), configs.records().stream())
+                        .toList(),
+                states.kept(),
+                Set.of());
     }
 
     /** @param kept connectors of the target that only have the name of one in the source */
@@ -45,7 +78,7 @@ record ConnectorChanges(List<Bytes> keys, Set<String> kept) {
             Map<Bytes, Value> target,
             Function<Bytes, Optional<String>> connectorOf,
             Set<String> skipped) {
-        List<Bytes> keys = new ArrayList<>();
+        List<Change> records = new ArrayList<>();
         Set<String> kept = new TreeSet<>(skipped);
         new TreeMap<>(source).forEach((key, wanted) -> {
             Optional<String> connector = connectorOf.apply(key).filter(name -> !skipped.contains(name));
@@ -54,12 +87,12 @@ record ConnectorChanges(List<Bytes> keys, Set<String> kept) {
                 return;
             }
             if (present.isCopied() || present.bytes() == null) {
-                keys.add(key);
+                records.add(new Change(key, wanted.bytes()));
             } else {
                 kept.add(connector.get());
             }
         });
-        return new ConnectorChanges(keys, kept);
+        return new ConnectorChanges(records, kept, Set.of());
     }
 
     private static Optional<String> name(Bytes key, String prefix) {

@@ -10,6 +10,7 @@ import io.millrace.migration.records.PartitionRange;
 import io.millrace.protocol.connector.ConnectTopics;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.OffsetNotAvailableException;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.common.utils.Utils;
@@ -39,6 +41,7 @@ final class ConnectorCopy {
     private final ClusterLogs target;
     private final TransferWarnings warnings;
     private final Map<String, Sides> topics = new TreeMap<>();
+    private final Set<String> restoredStopped = new HashSet<>();
     private List<PartitionRange> copied = List.of();
 
     private record Sides(CommittedValues source, CommittedValues target) {}
@@ -54,6 +57,12 @@ final class ConnectorCopy {
         warnings.add(
                 "The target has other records in the topics of Connect, as after a worker has run there. The connectors of the"
                         + " source and their offsets are added to them.");
+    }
+
+    /** Copies a topic of configurations so that its connectors are stopped, and those of the target stay as they are. */
+    void addStopped(String topic) {
+        topics.put(topic, new Sides(new CommittedValues(source), new CommittedValues(target)));
+        restoredStopped.add(topic);
     }
 
     boolean contains(String topic) {
@@ -87,7 +96,7 @@ final class ConnectorCopy {
         ranges.forEach(range -> sides(range.partition().topic()).source().read(range));
         Map<String, ConnectorChanges> changes = plan(ranges);
         boolean mustWait =
-                changes.values().stream().anyMatch(each -> !each.keys().isEmpty()) && hasRunningWorker();
+                changes.values().stream().anyMatch(each -> !each.records().isEmpty()) && hasRunningWorker();
         if (mustWait) {
             warnings.addOmission(RUNNING);
         } else {
@@ -95,10 +104,19 @@ final class ConnectorCopy {
             changes.keySet().stream()
                     .sorted(Comparator.comparing(ConnectTopics::hasConfigs))
                     .forEach(topic -> write(
-                            topic, Objects.requireNonNull(changes.get(topic)).keys()));
+                            topic, Objects.requireNonNull(changes.get(topic)).records()));
+            changes.values().forEach(each -> warnOfStopped(each.stopped()));
             warnings.resolve(RUNNING);
         }
         copied = ranges;
+    }
+
+    private void warnOfStopped(Set<String> connectors) {
+        if (!connectors.isEmpty()) {
+            warnings.add(
+                    "These connectors and queries are restored stopped, because they use the systems of the original cluster: "
+                            + String.join(", ", connectors) + ". Start each with 'millrace connector resume NAME'.");
+        }
     }
 
     private Map<String, ConnectorChanges> plan(List<PartitionRange> ranges) {
@@ -116,8 +134,7 @@ final class ConnectorCopy {
                                 partition, target.startOffset(partition), target.endOffset(partition), true));
             }
             ConnectorChanges planned = ConnectTopics.hasConfigs(topic)
-                    ? ConnectorChanges.ofConfigs(
-                            sides.source().latest(), sides.target().latest())
+                    ? planConfigs(topic, sides.source().latest(), sides.target().latest())
                     : ConnectorChanges.ofOffsets(
                             sides.source().latest(),
                             sides.target().latest(),
@@ -133,20 +150,34 @@ final class ConnectorCopy {
         return changes;
     }
 
+    private ConnectorChanges planConfigs(
+            String topic, Map<Bytes, CommittedValues.Value> wanted, Map<Bytes, CommittedValues.Value> present) {
+        if (!restoredStopped.contains(topic)) {
+            return ConnectorChanges.ofConfigs(wanted, present);
+        }
+        ConnectorChanges changes = ConnectorChanges.ofRestoredConfigs(wanted, present);
+        changes.records().forEach(change -> {
+            if (change.value() != null && Utils.utf8(change.value().get()).contains(Password.HIDDEN)) {
+                warnings.add("The backup has " + Password.HIDDEN + " instead of the passwords of "
+                        + Utils.utf8(change.key().get()).replaceFirst("-", " ") + ". Set them before you start it.");
+            }
+        });
+        return changes;
+    }
+
     private boolean hasRunningWorker() {
         return RequestRetries.call(() -> await(target.admin().listGroups().all())).stream()
                 .anyMatch(group -> group.protocol().equals("connect")
                         && !group.groupState().equals(Optional.of(GroupState.EMPTY)));
     }
 
-    private void write(String topic, List<Bytes> keys) {
+    private void write(String topic, List<ConnectorChanges.Change> records) {
         List<TopicPartition> partitions = partitions(topic);
-        for (Bytes key : keys) {
+        for (ConnectorChanges.Change change : records) {
+            Bytes key = change.key();
             // Later values of the key must follow in the same partition, which Kafka's producer chooses in this way.
             TopicPartition partition = partitions.get(Utils.toPositive(Utils.murmur2(key.get())) % partitions.size());
-            Bytes value = Objects.requireNonNull(sides(topic).source().latest().get(key))
-                    .bytes();
-            RequestRetries.call(() -> append(partition, key, value));
+            RequestRetries.call(() -> append(partition, key, change.value()));
         }
     }
 

@@ -1,6 +1,7 @@
 package io.millrace.migration.cluster;
 
 import io.millrace.metadata.config.keys.TopicConfigs;
+import io.millrace.protocol.TimeRetention;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -38,12 +39,13 @@ public record TopicDefinition(
         return value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_COMPACT);
     }
 
-    /** Returns Long.MAX_VALUE if records do not expire. */
-    long retentionMs() {
-        long retentionMs =
-                Long.parseLong(value(TopicConfig.RETENTION_MS_CONFIG, "-1").strip());
-        boolean deletes = value(TopicConfig.CLEANUP_POLICY_CONFIG, "").contains(TopicConfig.CLEANUP_POLICY_DELETE);
-        return deletes && retentionMs >= 0 ? retentionMs : Long.MAX_VALUE;
+    public TimeRetention retention() {
+        return TimeRetention.of(key -> own.getOrDefault(key, inherited.get(key)));
+    }
+
+    /** Returns 0 if the source does not tell. */
+    long tombstoneRetentionMs() {
+        return Long.parseLong(value(TopicConfig.DELETE_RETENTION_MS_CONFIG, "0").strip());
     }
 
     private String value(String key, String otherwise) {

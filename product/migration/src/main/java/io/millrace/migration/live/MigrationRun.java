@@ -10,6 +10,7 @@ import io.millrace.migration.cluster.ClusterIdentity;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.HiddenResources;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.cluster.SnapshotReader;
 import io.millrace.migration.cluster.StoppedTopics;
@@ -68,6 +69,7 @@ public final class MigrationRun {
     private ClusterIdentity identity;
     private boolean hadTopics;
     private boolean hasCheckedEarlierCopies;
+    private boolean continuesEarlierRun;
 
     /** @param schemaOrigin empty to copy no schemas */
     public MigrationRun(
@@ -119,6 +121,11 @@ public final class MigrationRun {
             copySchemas();
             copy.copy(snapshot);
             copy.renewOffsets(snapshot);
+            if (continuesEarlierRun && selection.isWholeCluster()) {
+                ClusterPolicies ofTarget =
+                        new PolicyReader(target.admin(), "target", false, warnings).read(ClusterPolicies.NONE);
+                RevokedAccess.report(source.admin(), snapshot.policies(), ofTarget, warnings);
+            }
             long verified = copy.verify(snapshot);
             Readiness readiness = readiness(readAll());
             copySchemas();
@@ -227,6 +234,11 @@ public final class MigrationRun {
                     target.admin(),
                     RequestRetries.call(() -> await(target.admin().listTopics().names())));
             SourceRules.checkEarlierCopies(identity, next.topics(), origins).ifPresent(warnings::add);
+            continuesEarlierRun = origins.values().stream()
+                    .anyMatch(origin -> origin.clusterId().equals(identity.clusterId()));
+            var hidden = new HiddenResources(source.admin(), warnings);
+            hidden.checkTopics(selection);
+            hidden.checkGroups();
             hasCheckedEarlierCopies = true;
         }
         return next;

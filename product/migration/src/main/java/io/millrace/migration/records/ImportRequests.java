@@ -19,7 +19,7 @@ public final class ImportRequests {
     /** Fills the offsets before this one with empty batches. */
     public void skipTo(long offset) {
         while (nextOffset < offset) {
-            add(RawBatches.empty(nextOffset, Math.min(offset, nextOffset + RecordImport.OFFSETS_MAX)));
+            append(RawBatches.empty(nextOffset, Math.min(offset, nextOffset + RecordImport.OFFSETS_MAX)));
         }
     }
 
@@ -37,8 +37,36 @@ public final class ImportRequests {
         add(extend ? RawBatches.withBaseOffset(batch, nextOffset) : batch);
     }
 
+    /** An empty batch next to a gap covers that gap too, because kafka-go panics on two empty batches in a row. */
     public void add(ByteBuffer batch) {
-        skipTo(RawBatches.baseOffset(batch));
+        extendLastEmptyBatch(RawBatches.baseOffset(batch));
+        if (isEmpty(batch)
+                && RawBatches.baseOffset(batch) > nextOffset
+                && RawBatches.endOffset(batch) - nextOffset <= RecordImport.OFFSETS_MAX) {
+            append(RawBatches.emptyCovering(batch, nextOffset, RawBatches.endOffset(batch)));
+        } else {
+            skipTo(RawBatches.baseOffset(batch));
+            append(batch);
+        }
+    }
+
+    private void extendLastEmptyBatch(long endOffset) {
+        if (requests.isEmpty() || endOffset <= nextOffset) {
+            return;
+        }
+        List<ByteBuffer> request = requests.getLast();
+        ByteBuffer last = request.getLast();
+        if (isEmpty(last) && endOffset - RawBatches.baseOffset(request.getFirst()) <= RecordImport.OFFSETS_MAX) {
+            request.set(request.size() - 1, RawBatches.emptyCovering(last, RawBatches.baseOffset(last), endOffset));
+            nextOffset = endOffset;
+        }
+    }
+
+    private static boolean isEmpty(ByteBuffer batch) {
+        return RecordBatchFormat.recordCount(batch, 0) == 0 && batch.remaining() == RecordBatchFormat.HEADER_SIZE;
+    }
+
+    private void append(ByteBuffer batch) {
         nextOffset = RawBatches.endOffset(batch);
         if (requests.isEmpty()
                 || nextOffset - RawBatches.baseOffset(requests.getLast().getFirst()) > RecordImport.OFFSETS_MAX) {

@@ -21,6 +21,9 @@ public final class PartitionCopy {
     /** The end of the target's log. */
     private long position;
 
+    /** When the last copy began that missed no tombstone. It is not known for those of earlier runs. */
+    private long completeMs;
+
     /**
      * @param range all that the source has
      * @param targetEnd the end offset of the target's log
@@ -60,9 +63,19 @@ public final class PartitionCopy {
         }
     }
 
-    /** Copies the part of the range that the target does not have yet. */
-    public void copy(PartitionRange range, BatchProgress progress) {
+    /**
+     * Copies the part of the range that the target does not have yet.
+     *
+     * @param range all that the source has
+     * @param tombstoneRetentionMs of the source
+     * @throws MigrationException if the source has removed tombstones or markers that the target needs. The copy then stays before that
+     *     place, so that every later run finds them too
+     */
+    public void copy(PartitionRange range, long tombstoneRetentionMs, BatchProgress progress) {
         requireNotAhead(range);
+        long startMs = System.currentTimeMillis();
+        boolean mayMissTombstones =
+                range.compacted() && position > range.start() && startMs - completeMs >= tombstoneRetentionMs / 2;
         while (position < range.end()) {
             PartitionRange rest = range.from(position);
             List<ByteBuffer> batches = source.read(rest);
@@ -73,6 +86,10 @@ public final class PartitionCopy {
             if (first < position) {
                 throw LogComparison.differs(partition, "it ends within a batch of the source, at offset " + position);
             }
+            if (mayMissTombstones && RawBatches.haveGap(batches, position)) {
+                new MissedDeletions(source, target).requireNone(range.until(position), tombstoneRetentionMs);
+                mayMissTombstones = false;
+            }
             var requests = new ImportRequests(position);
             if (first > position && position > 0) {
                 abortDeletedTransactions(requests, first);
@@ -82,6 +99,7 @@ public final class PartitionCopy {
             requests.batchesByRequest().forEach(request -> append(request, range));
             progress.advanced(position - rest.start(), batches);
         }
+        completeMs = startMs;
     }
 
     /** If the source has deleted records before they were copied, the markers of open transactions may be among them. */

@@ -122,7 +122,7 @@ public final class RawBatches {
         return joined.flip();
     }
 
-    static long baseOffset(ByteBuffer batch) {
+    public static long baseOffset(ByteBuffer batch) {
         return RecordBatchFormat.baseOffset(batch, 0);
     }
 
@@ -133,6 +133,34 @@ public final class RawBatches {
 
     public static ByteBuffer empty(long baseOffset, long endOffset) {
         return RecordBatchFormat.emptyBatch(baseOffset, endOffset - 1, RecordBatch.NO_PARTITION_LEADER_EPOCH);
+    }
+
+    /** Stretches a batch without records over more offsets. It keeps its producer's last sequence number, for which compaction has left it. */
+    static ByteBuffer emptyCovering(ByteBuffer batch, long baseOffset, long endOffset) {
+        if (RecordBatchFormat.isControl(batch, 0)) {
+            return empty(baseOffset, endOffset); // a marker has exactly one offset
+        }
+        int delta = Math.toIntExact(endOffset - 1 - baseOffset);
+        int growth = delta - RecordBatchFormat.lastOffsetDelta(batch, 0);
+        int sequence = RecordBatchFormat.baseSequence(batch, 0);
+        ByteBuffer stretched =
+                ByteBuffer.allocate(batch.remaining()).put(batch.duplicate()).flip();
+        stretched
+                .putLong(RecordBatchFormat.BASE_OFFSET, baseOffset)
+                .putInt(RecordBatchFormat.LAST_OFFSET_DELTA, delta)
+                .putInt(
+                        RecordBatchFormat.BASE_SEQUENCE,
+                        sequence < 0 ? sequence : DefaultRecordBatch.decrementSequence(sequence, growth));
+        return stretched.putInt(RecordBatchFormat.CRC, RecordBatchFormat.computeCrc(stretched, 0));
+    }
+
+    /** Whether batches that were read from an offset on lack a record for some offset, as after compaction. */
+    public static boolean haveGap(List<ByteBuffer> batches, long fromOffset) {
+        long records = batches.stream()
+                .mapToLong(batch -> RecordBatchFormat.recordCount(batch, 0))
+                .sum();
+        return batches.isEmpty()
+                || records < endOffset(batches.getLast()) - Math.min(fromOffset, baseOffset(batches.getFirst()));
     }
 
     public static ByteBuffer abortMarker(long offset, long producerId, short producerEpoch) {

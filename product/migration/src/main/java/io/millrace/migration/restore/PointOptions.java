@@ -18,4 +18,5 @@ public record PointOptions(
         Optional<Long> point,
         TopicSelection selection,
         Map<String, String> topicConfig,
-        boolean allowIncomplete) {}
+        boolean allowIncomplete,
+        boolean allowExpired) {}

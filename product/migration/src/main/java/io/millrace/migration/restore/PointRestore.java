@@ -8,13 +8,16 @@ import io.millrace.migration.TransferListener;
 import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.CopySettings;
+import io.millrace.migration.cluster.ExpiredRecords;
 import io.millrace.migration.cluster.StoppedTopics;
+import io.millrace.migration.cluster.TopicDefinition;
 import io.millrace.migration.cluster.TransferReport;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.migration.schemas.SchemaImport;
+import io.millrace.protocol.connector.ConnectTopics;
 import io.millrace.remote.restore.PointSummary;
 import io.millrace.remote.restore.SavedPartition;
 import io.millrace.remote.store.ObjectStore;
@@ -74,8 +77,9 @@ public final class PointRestore {
             String description = "point " + point.number() + " of cluster " + point.clusterId() + ", taken at "
                     + time(point.timeMs()) + ", " + duration.apply(ageMs) + " ago";
             listener.progress("Restoring " + description);
+            ClusterSnapshot chosen = source.snapshot(options.selection()).withTopicConfig(options.topicConfig());
             TransferReport report = restore(
-                    source,
+                    new DeletedSegments(source).asChunks(chosen, System.currentTimeMillis()),
                     settings,
                     earlier.filter(origin -> origin.clusterId().equals(point.clusterId())));
             report.add("The source was " + description + '.');
@@ -90,28 +94,34 @@ public final class PointRestore {
 
     private TransferReport restore(PointSource source, CopySettings settings, Optional<RestoreOrigin> earlier) {
         PointSummary point = source.point().summary();
-        ClusterSnapshot snapshot = source.snapshot(options.selection()).withTopicConfig(options.topicConfig());
+        ClusterSnapshot chosen = source.snapshot(options.selection()).withTopicConfig(options.topicConfig());
+        new ExpiredRecords(options.allowExpired(), warnings).check(chosen, source::expiry, System.currentTimeMillis());
         var copy = new ClusterCopy(
                 source, point.clusterId().toString(), logs, settings, workers, StoppedTopics.never(), warnings);
+        copy.restoreConnectorsStopped(chosen);
+        ClusterSnapshot snapshot = copy.running(chosen);
         boolean wasComplete = earlier.filter(RestoreOrigin::complete).isPresent();
         RestoreOrigin begun = origin(point, wasComplete, !wasComplete);
         target.recordOrigin(begun, true);
         SchemaImport schemas = SchemaImport.forRestore(logs, options.selection(), warnings);
         List<SchemaImport.SavedPage> schemaPages = settings.copiesSchemas() ? source.schemaPages() : List.of();
         schemas.check(schemaPages);
-        List<String> lacking = warnOfMissingParts(source, snapshot);
+        List<String> lacking = warnOfMissingParts(source, chosen);
         List<String> losses =
                 new InheritedSegments(source, workers).losses(snapshot.partitions(), settings.verifiesAll());
         losses.forEach(warnings::addOmission);
 
         Map<TopicPartition, Long> ends = new HashMap<>();
-        copy.copyTopics(snapshot, existing -> {
-            ends.putAll(restoredEnds(source, snapshot, existing, earlier.isPresent()));
+        copy.copyTopics(chosen, existing -> {
+            List<TopicPartition> logsToCopy = existing.stream()
+                    .filter(each -> !ConnectTopics.hasConfigs(each.topic()))
+                    .toList();
+            ends.putAll(restoredEnds(source, snapshot, logsToCopy, earlier.isPresent()));
             copy.resume(snapshot, ends);
             target.recordOrigin(
                     begun, false); // before the first change, so that no point of the target misses the restore
         });
-        if (snapshot.topics().isEmpty()) {
+        if (chosen.topics().isEmpty()) {
             target.recordOrigin(begun, false);
         }
         schemas.restore(schemaPages);
@@ -131,28 +141,17 @@ public final class PointRestore {
         int aborted = target.abortOpenTransactions(snapshot.partitions(), begun.producerIds());
         long verified = copy.verify(snapshot);
         copy.copyStartOffsets(beyondPointers(source, snapshot));
-        warnOfExpiredRecords(copy, source, snapshot);
         copy.copyGroupsAndPolicies(snapshot);
+        copy.copyConnectors(chosen);
         recordEnd(point, wasComplete || options.selection().isWholeCluster());
 
-        var report = new TransferReport("Restored", copy.copied(), snapshot, warnings, options.allowIncomplete());
+        var report = new TransferReport("Restored", copy.copied(), chosen, warnings, options.allowIncomplete());
         addRemoteBytes(report, source, snapshot);
         report.put("abortMarkers", aborted);
         report.put("topicsWithoutRecords", lacking);
         schemas.addTo(report);
         addVerification(report, verified, settings.verifiesAll(), losses.isEmpty());
         return report;
-    }
-
-    private static void warnOfExpiredRecords(ClusterCopy copy, PointSource source, ClusterSnapshot snapshot) {
-        for (TopicPartition partition : snapshot.partitions()) {
-            source.partition(partition)
-                    .remote()
-                    .filter(log -> !log.isEmpty())
-                    .ifPresent(log ->
-                            copy.noteTimestamp(partition.topic(), log.oldest().retentionTimestampMs()));
-        }
-        copy.warnOfExpiredRecords(snapshot, System.currentTimeMillis());
     }
 
     private static void addRemoteBytes(TransferReport report, PointSource source, ClusterSnapshot snapshot) {
@@ -200,10 +199,31 @@ public final class PointRestore {
         source.omissions(snapshot).forEach(warnings::addOmission);
         Set<String> lacking = new TreeSet<>(snapshot.topicNames());
         snapshot.partitions().forEach(partition -> lacking.remove(partition.topic()));
-        if (!lacking.isEmpty()) {
+        lacking.removeIf(ConnectTopics::hasStatuses); // workers write them again
+        List<String> optedOut = snapshot.topics().stream()
+                .filter(topic ->
+                        lacking.contains(topic.name()) && topic.own().containsKey(TopicConfigs.RESTORE_POINT_ENABLE))
+                .map(TopicDefinition::name)
+                .toList();
+        if (!optedOut.isEmpty()) {
             warnings.add(
-                    "These topics are restored without records and offsets of groups, because they had neither remote.storage.enable"
-                            + " nor restore.point.enable: " + String.join(", ", lacking) + '.');
+                    "These topics are restored without records and offsets of groups, because they have restore.point.enable=false: "
+                            + String.join(", ", optedOut) + '.');
+        }
+        List<String> others =
+                lacking.stream().filter(topic -> !optedOut.contains(topic)).toList();
+        others.stream()
+                .filter(ConnectTopics::hasConfigs)
+                .forEach(topic ->
+                        warnings.addOmission("The restore point lacks the connectors and submitted queries in " + topic
+                                + ", because they can have passwords. Create them again under the same names."));
+        List<String> unsaved = others.stream()
+                .filter(topic -> !ConnectTopics.hasConfigs(topic))
+                .toList();
+        if (!unsaved.isEmpty()) {
+            warnings.addOmission(
+                    "The restore point lacks the records of these topics, because Millrace 1.2 and earlier saved only tiered topics by default: "
+                            + String.join(", ", unsaved) + '.');
         }
         List<String> secretKeys = source.point().metadata().secretKeys();
         if (!secretKeys.isEmpty() && options.selection().isWholeCluster()) {

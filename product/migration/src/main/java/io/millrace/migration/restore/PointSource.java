@@ -1,9 +1,11 @@
 package io.millrace.migration.restore;
 
 import io.millrace.metadata.StandbyMarks;
+import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
+import io.millrace.migration.cluster.ExpiredRecords;
 import io.millrace.migration.cluster.GroupPositions;
 import io.millrace.migration.cluster.TopicDefinition;
 import io.millrace.migration.cluster.TopicSelection;
@@ -13,6 +15,7 @@ import io.millrace.migration.records.LargeBatchPermits;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.RawBatches;
 import io.millrace.migration.schemas.SchemaImport;
+import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.log.ManifestPages;
 import io.millrace.remote.log.RemoteLogReader;
 import io.millrace.remote.log.RemoteSegment;
@@ -22,17 +25,21 @@ import io.millrace.remote.restore.SavedGroup;
 import io.millrace.remote.restore.SavedMetadata;
 import io.millrace.remote.restore.SavedPartition;
 import io.millrace.remote.restore.TailChunk;
+import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongPredicate;
 import org.apache.kafka.clients.admin.ScramCredentialInfo;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -178,7 +185,14 @@ final class PointSource implements BatchSource {
     @Override
     public List<ByteBuffer> read(PartitionRange range) {
         try {
-            for (TailChunk chunk : partition(range.partition()).chunks()) {
+            List<TailChunk> chunks = partition(range.partition()).chunks();
+            if (chunks.isEmpty()) {
+                return List.of();
+            }
+            var before = new TailChunk(
+                    range.start(), range.start(), chunks.getFirst().bytes());
+            int found = Collections.binarySearch(chunks, before, Comparator.comparingLong(TailChunk::endOffset));
+            for (TailChunk chunk : chunks.subList(found < 0 ? -found - 1 : found, chunks.size())) {
                 boolean overlaps =
                         Math.max(chunk.startOffset(), range.start()) < Math.min(chunk.endOffset(), range.end());
                 List<ByteBuffer> batches = overlaps ? read(chunk, range) : List.of();
@@ -215,5 +229,40 @@ final class PointSource implements BatchSource {
     @Override
     public boolean keepsProducerIds() {
         return true;
+    }
+
+    /** Counts the remote segments and the batches of the tail that retention deletes. */
+    ExpiredRecords.Expiry expiry(PartitionRange tail, LongPredicate hasExpired) {
+        SavedPartition saved = partition(tail.partition());
+        long remote = Math.max(0, saved.tailOffset() - saved.startOffset());
+        if (remote > 0) {
+            long kept = firstKeptOffset(saved, hasExpired);
+            if (kept < saved.tailOffset()) {
+                return new ExpiredRecords.Expiry(Math.max(0, kept - saved.startOffset()), remote + tail.offsets());
+            }
+        }
+        return new ExpiredRecords.Expiry(
+                remote + ExpiredRecords.read(this, tail, hasExpired).expired(), remote + tail.offsets());
+    }
+
+    /** Returns the start of the first remote segment that retention keeps, or that of the tail. */
+    long firstKeptOffset(SavedPartition saved, LongPredicate hasExpired) {
+        RemoteLog log = saved.remote().orElseThrow();
+        if (!hasExpired.test(log.oldest().retentionTimestampMs())) {
+            return saved.startOffset();
+        }
+        try {
+            return new RemoteLogReader(log, ManifestPages.of(store))
+                    .firstMatching(saved.startOffset(), segment -> !hasExpired.test(segment.retentionTimestampMs()))
+                    .map(RemoteSegment::baseOffset)
+                    .orElse(saved.tailOffset());
+        } catch (DamagedObjectException | MissingObjectException reportedByInheritedSegments) {
+            return log.oldest().endOffset();
+        } catch (IOException e) {
+            throw new MigrationException(
+                    "Cannot list the remote segments of " + saved.id().topicPartition() + ": " + e.getMessage()
+                            + ". Nothing was changed.",
+                    e);
+        }
     }
 }

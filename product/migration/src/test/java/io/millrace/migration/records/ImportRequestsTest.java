@@ -24,4 +24,27 @@ class ImportRequestsTest {
 
         assertThat(requests.batchesByRequest()).containsExactly(List.of(RawBatches.empty(0, 5), batch));
     }
+
+    @Test
+    void emptyBatchCoversTheGapsOnBothSidesAndKeepsItsLastSequence() {
+        ByteBuffer retained = RawBatches.empty(3, 4)
+                .putLong(RecordBatchFormat.PRODUCER_ID, 7)
+                .putInt(RecordBatchFormat.BASE_SEQUENCE, 20);
+        ByteBuffer marker = RawBatches.abortMarker(9, 7, (short) 0);
+        var requests = new ImportRequests(1);
+
+        requests.add(retained);
+        requests.add(marker);
+
+        List<ByteBuffer> batches = requests.batchesByRequest().getFirst();
+        assertThat(batches).hasSize(2).endsWith(marker);
+        var empty = MemoryRecords.readableRecords(batches.getFirst())
+                .batches()
+                .iterator()
+                .next();
+        assertThat(empty.isValid()).isTrue();
+        assertThat(List.of(empty.baseOffset(), empty.nextOffset(), empty.producerId()))
+                .containsExactly(1L, 9L, 7L);
+        assertThat(empty.lastSequence()).isEqualTo(20);
+    }
 }

@@ -83,7 +83,7 @@ class PartitionCopyTest {
 
     private void copy(FixedLog source, PartitionRange range) {
         new PartitionCopy(source, target.logs(), range, target.logs().endOffset(range.partition()))
-                .copy(range, IGNORED);
+                .copy(range, 0, IGNORED);
     }
 
     @Test
@@ -139,7 +139,7 @@ class PartitionCopyTest {
         var unaware = new PartitionCopy(source, target.logs(), range, 0);
         copy(source, range.until(1));
 
-        unaware.copy(range, IGNORED);
+        unaware.copy(range, 0, IGNORED);
 
         assertThat(target.read("retried")).containsExactly("0:a", "1:b");
     }
@@ -198,5 +198,43 @@ class PartitionCopyTest {
                     .isInstanceOf(ClusterAuthorizationException.class);
             assertThat(guarded.read("t")).containsExactly("0:a");
         }
+    }
+
+    private PartitionRange compacted(String topic, long end) {
+        return new PartitionRange(create(topic, end).partition(), 0, end, true);
+    }
+
+    @Test
+    void stopsBeforeTheGapThatHidesATombstone() {
+        PartitionRange range = compacted("erased", 4);
+        copy(new FixedLog(0, List.of(at(0, "ann"), at(1, "bob"))), range.until(2));
+        var later = new FixedLog(0, List.of(at(1, "bob"), at(3, "cy")));
+
+        assertThatThrownBy(() -> copy(later, range))
+                .hasMessageContaining("a key at offset 0 that the source has deleted");
+        assertThat(target.logs().endOffset(range.partition())).isEqualTo(2);
+    }
+
+    @Test
+    void continuesIfCompactionHasOnlyReplacedRecords() {
+        PartitionRange range = compacted("replaced", 4);
+        copy(new FixedLog(0, List.of(at(0, "ann"), at(1, "bob"))), range.until(2));
+
+        copy(new FixedLog(0, List.of(at(1, "bob"), at(3, "ann"))), range);
+
+        assertThat(target.read("replaced")).containsExactly("0:ann", "1:bob", "3:ann");
+    }
+
+    @Test
+    void stopsOnlyIfTheSourceHasCompactedAnOpenTransactionAway() {
+        PartitionRange range = compacted("undecided", 5);
+        var open = MemoryRecords.withTransactionalRecords(Compression.NONE, 3, (short) 0, 0, record("aborted"));
+        var marker = MemoryRecords.readableRecords(RawBatches.abortMarker(3, 3, (short) 0));
+        copy(new FixedLog(0, List.of(open, at(1, "a"))), range.until(2));
+
+        assertThatThrownBy(() -> copy(new FixedLog(0, List.of(at(1, "a"), at(4, "b"))), range))
+                .hasMessageContaining("compacted the transaction at offset 0");
+        copy(new FixedLog(0, List.of(open, at(1, "a"), marker, at(4, "b"))), range);
+        assertThat(target.read("undecided")).containsExactly("1:a", "4:b");
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.cli.apply.cluster;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.cli.acl.AclText;
 import io.millrace.cli.apply.plan.Prefixes;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.cli.apply.plan.Resources.SchemaVersion;
@@ -12,6 +13,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.migration.admin.VisibilityProbes;
 import io.millrace.migration.schemas.RegistryUnavailableException;
 import io.millrace.registry.state.Companions;
 import io.millrace.registry.state.CompatibilityLevel;
@@ -51,7 +53,7 @@ record SubjectStateReader(
             if (wanted.subjects().isEmpty() && prefixes.covers(Section.SCHEMAS, "")) { // as in an export
                 waiting.addAll(subjectsWithOnlyALevel());
             }
-            for (var probe : VisibilityProbes.of(prefixes.of(Section.SCHEMAS), found.acls(), true)
+            for (var probe : VisibilityProbes.of(prefixes.of(Section.SCHEMAS), found.acls(), AclText::subject)
                     .entrySet()) {
                 orHidden(probe.getValue(), hidden, () -> numbers(probe.getKey(), false));
             }

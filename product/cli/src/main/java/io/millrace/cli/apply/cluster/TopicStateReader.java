@@ -12,6 +12,7 @@ import io.millrace.cli.apply.plan.SettingText;
 import io.millrace.cli.group.QueueSetup;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.VisibilityProbes;
 import io.millrace.migration.cluster.PolicyReader;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -128,7 +129,8 @@ record TopicStateReader(
     }
 
     private void probe() {
-        SortedMap<String, String> probes = VisibilityProbes.of(prefixes.of(Section.TOPICS), found.acls(), false);
+        SortedMap<String, String> probes =
+                VisibilityProbes.of(prefixes.of(Section.TOPICS), found.acls(), pattern -> Optional.of(pattern.name()));
         probes.keySet().removeIf(name -> !Topic.isValid(name) || ForeignTopics.contains(name));
         List<String> hidden = new ArrayList<>();
         for (List<String> piece : Pieces.of(probes.keySet())) {

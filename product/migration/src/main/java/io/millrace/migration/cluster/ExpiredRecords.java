@@ -1,0 +1,103 @@
+package io.millrace.migration.cluster;
+
+import io.millrace.migration.MigrationException;
+import io.millrace.migration.records.BatchSource;
+import io.millrace.migration.records.PartitionRange;
+import io.millrace.migration.records.RawBatches;
+import io.millrace.protocol.RecordBatchFormat;
+import io.millrace.protocol.TimeRetention;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * Checks before a restore what retention is going to delete of it. Restored records keep their timestamps. The oldest records of any busy
+ * topic have just expired, and the original would have deleted them too. So only the loss of half of a topic stops a restore.
+ *
+ * @param accepted whether the user has accepted any such loss
+ */
+public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
+    private static final int NAMED_MAX = 20;
+
+    /** Finds the records at the start of a partition that retention deletes. */
+    @FunctionalInterface
+    public interface Search {
+        Expiry in(PartitionRange range, LongPredicate hasExpired);
+    }
+
+    /** Counts the offsets of a partition: all of them, and those before the first record that stays. */
+    public record Expiry(long expired, long all) {
+        Expiry plus(Expiry other) {
+            return new Expiry(expired + other.expired, all + other.all);
+        }
+    }
+
+    /** Reads up to the first batch that stays. Markers do not count, because they have the time of their broker. */
+    public static Expiry read(BatchSource source, PartitionRange range, LongPredicate hasExpired) {
+        boolean found = false;
+        for (PartitionRange rest = range; rest.offsets() > 0; ) {
+            List<ByteBuffer> batches = source.read(rest);
+            for (ByteBuffer batch : batches) {
+                if (RecordBatchFormat.recordCount(batch, 0) > 0 && !RecordBatchFormat.isControl(batch, 0)) {
+                    if (!hasExpired.test(RecordBatchFormat.maxTimestamp(batch, 0))) {
+                        return new Expiry(found ? RawBatches.baseOffset(batch) - range.start() : 0, range.offsets());
+                    }
+                    found = true;
+                }
+            }
+            rest = rest.from(batches.isEmpty() ? rest.end() : RawBatches.endOffset(batches.getLast()));
+        }
+        return new Expiry(found ? range.offsets() : 0, range.offsets());
+    }
+
+    /** @throws MigrationException if a topic would lose half of its records or more */
+    public void check(ClusterSnapshot snapshot, Search search, long nowMs) {
+        Map<String, TimeRetention> retentions =
+                snapshot.topics().stream().collect(Collectors.toMap(TopicDefinition::name, TopicDefinition::retention));
+        Map<String, Expiry> topics = new TreeMap<>();
+        for (PartitionRange range : snapshot.ranges()) {
+            TimeRetention retention =
+                    Objects.requireNonNull(retentions.get(range.partition().topic()));
+            if (retention.retentionMs() >= 0) {
+                topics.merge(
+                        range.partition().topic(),
+                        search.in(range, timeMs -> retention.hasExpired(timeMs, nowMs)),
+                        Expiry::plus);
+            }
+        }
+        topics.values().removeIf(topic -> topic.expired() == 0);
+        Map<String, Expiry> lost = new TreeMap<>(topics);
+        lost.values().removeIf(topic -> topic.expired() < topic.all() - topic.expired());
+        if (!accepted && !lost.isEmpty()) {
+            throw new MigrationException(
+                    "Within minutes, the broker would delete the restored records that are older than their topic's retention.ms: "
+                            + describe(lost)
+                            + ". Nothing was changed. To restore anyway, run the same command with --allow-expired."
+                            + " To keep these records, run it with --config retention.ms=-1, which applies to all restored topics.");
+        }
+        if (!topics.isEmpty()) {
+            warnings.add("The broker deletes the restored records that are older than their topic's retention.ms: "
+                    + describe(topics) + '.');
+        }
+    }
+
+    private static String describe(Map<String, Expiry> topics) {
+        return topics.entrySet().stream()
+                .limit(NAMED_MAX)
+                .map(topic -> String.format(
+                        Locale.ROOT,
+                        "%,d of %,d in %s",
+                        topic.getValue().expired(),
+                        topic.getValue().all(),
+                        topic.getKey()))
+                .collect(Collectors.joining(
+                        ", ",
+                        "",
+                        topics.size() > NAMED_MAX ? ", and " + (topics.size() - NAMED_MAX) + " more topics" : ""));
+    }
+}

@@ -1,0 +1,95 @@
+package io.millrace.migration.cluster;
+
+import static io.millrace.migration.admin.AdminResponses.await;
+
+import io.millrace.metadata.InternalTopics;
+import io.millrace.migration.admin.Pieces;
+import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.admin.VisibilityProbes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.SecurityDisabledException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.apache.kafka.common.errors.UnsupportedVersionException;
+import org.apache.kafka.common.internals.Topic;
+
+/** Reports it as an omission if the user of a source may not see all topics or groups. Listings leave those out without a sign. */
+public record HiddenResources(Admin admin, TransferWarnings warnings) {
+
+    public void checkTopics(TopicSelection selection) {
+        Set<String> prefixes = selection.isWholeCluster()
+                ? Set.of("")
+                : selection.included().stream()
+                        .map(String::strip)
+                        .filter(pattern -> pattern.contains("*"))
+                        .map(pattern -> pattern.substring(0, pattern.indexOf('*')))
+                        .collect(Collectors.toSet());
+        SortedMap<String, String> probes =
+                VisibilityProbes.of(prefixes, readableAcls(), pattern -> Optional.of(pattern.name()));
+        probes.keySet()
+                .removeIf(name -> !Topic.isValid(name) || InternalTopics.isReserved(name) || !selection.includes(name));
+        List<String> hidden = new ArrayList<>();
+        for (List<String> piece : Pieces.of(probes.keySet())) {
+            hidden.addAll(RequestRetries.call(() -> {
+                var answers = admin.describeTopics(piece).topicNameValues();
+                return piece.stream()
+                        .filter(name -> isRefused(Objects.requireNonNull(answers.get(name))))
+                        .map(name -> probes.getOrDefault(name, name))
+                        .toList();
+            }));
+        }
+        if (!hidden.isEmpty()) {
+            warnings.addOmission("The user may not see all topics with these names, so some may be left out: "
+                    + String.join(", ", hidden)
+                    + ". Give it Describe on them, or choose the topics with --topic or --exclude.");
+        }
+    }
+
+    /** Brokers list all groups for a user who may describe the cluster. */
+    public void checkGroups() {
+        Set<AclOperation> allowed = RequestRetries.call(() ->
+                await(admin.describeCluster(new DescribeClusterOptions().includeAuthorizedOperations(true))
+                        .authorizedOperations()
+                        .thenApply(operations -> Objects.requireNonNullElse(operations, Set.<AclOperation>of()))));
+        if (!allowed.contains(AclOperation.DESCRIBE)
+                && RequestRetries.call(() -> isRefused(
+                        admin.listConsumerGroupOffsets(VisibilityProbes.UNUSED).partitionsToOffsetAndMetadata()))) {
+            warnings.addOmission(
+                    "The user may not see all groups, so the offsets of some may be left out. Give it Describe on all groups.");
+        }
+    }
+
+    /** They name the exceptions to a general permission. */
+    private Set<AclBinding> readableAcls() {
+        try {
+            return Set.copyOf(RequestRetries.call(
+                    () -> await(admin.describeAcls(AclBindingFilter.ANY).values())));
+        } catch (SecurityDisabledException | AuthorizationException | UnsupportedVersionException notShown) {
+            return Set.of();
+        }
+    }
+
+    private static boolean isRefused(KafkaFuture<?> answer) {
+        try {
+            await(answer);
+            return false;
+        } catch (UnknownTopicOrPartitionException | GroupIdNotFoundException visibleIfItExisted) {
+            return false;
+        } catch (AuthorizationException e) {
+            return true;
+        }
+    }
+}

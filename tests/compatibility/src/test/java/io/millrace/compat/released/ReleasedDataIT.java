@@ -21,6 +21,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -332,7 +333,7 @@ class ReleasedDataIT {
         try (var broker =
                 StartedBroker.launchOn(directory, "level-8-restored", Map.of("remote.storage.url", LEVEL_8_STORE))) {
             broker.awaitReady();
-            restore(broker, LEVEL_8_STORE);
+            restore(broker, LEVEL_8_STORE, "--allow-incomplete"); // that version saved no untiered topics
             assertTieredTopic(broker);
         }
     }
@@ -367,10 +368,12 @@ class ReleasedDataIT {
     }
 
     /** Runs in the broker's folder, which the URL of the store depends on. */
-    private static void restore(StartedBroker broker, String source) {
+    private static void restore(StartedBroker broker, String source, String... options) {
         String program = Checkout.root().resolve("millrace").toString();
-        broker.run(program, "restore", source, "--timeout", "60", "--bootstrap", broker.bootstrap())
-                .assertSucceeded();
+        List<String> command = new ArrayList<>(List.of(program, "restore", source, "--timeout", "60"));
+        command.addAll(List.of("--bootstrap", broker.bootstrap(), "--allow-expired")); // the archives keep ageing
+        command.addAll(List.of(options));
+        broker.run(command.toArray(String[]::new)).assertSucceeded();
     }
 
     /** Only the last record is not in a remote segment. An aborted transaction follows the first. */

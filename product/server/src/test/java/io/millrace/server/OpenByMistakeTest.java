@@ -86,7 +86,9 @@ class OpenByMistakeTest {
         assertThat(permissions("data/topics")).endsWith("---");
 
         Files.createFile(folder.resolve("data/audit.log.2026-01-01.0"));
-        List<String> older = List.of("data/topics", "data/journal", "data/audit.log.2026-01-01.0");
+        Files.createFile(folder.resolve("data/changes.log.1"));
+        List<String> older =
+                List.of("data/changes.log.1", "data/topics", "data/journal", "data/audit.log.2026-01-01.0");
         for (String path : older) {
             Files.setAttribute(folder.resolve(path), "unix:mode", 0775);
         }

@@ -5,6 +5,7 @@ import io.millrace.broker.audit.ChangeSink;
 import io.millrace.metadata.move.MoveKind;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.security.acl.ClientAccess;
+import io.millrace.system.PrivateFiles;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
  * thread; {@link #add} never blocks.
  */
 public final class ChangeHistory implements ChangeSink {
+    public static final String FILE = "changes.log";
+
     private static final Logger LOG = LoggerFactory.getLogger(ChangeHistory.class);
     static final int FILE_BYTES_MAX = 1 << 20;
     private static final int PENDING_MAX = 10_000;
@@ -42,8 +45,8 @@ public final class ChangeHistory implements ChangeSink {
     private boolean failing;
 
     ChangeHistory(Path directory) {
-        file = directory.resolve("changes.log");
-        olderFile = directory.resolve("changes.log.1");
+        file = directory.resolve(FILE);
+        olderFile = directory.resolve(FILE + ".1");
         // Prometheus sees the first increase of a counter only if it has seen its zero.
         for (String kind : List.of("topic", "group", "broker", "user", "acl", "quota")) {
             counts.put(kind, 0L);
@@ -118,6 +121,9 @@ public final class ChangeHistory implements ChangeSink {
     }
 
     private void fillFile() throws IOException {
+        if (!Files.exists(file)) {
+            Files.createFile(file, PrivateFiles.file(file));
+        }
         try (OutputStream out = new BufferedOutputStream(
                 Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND))) {
             long size = Files.size(file);

@@ -1,5 +1,6 @@
 package io.millrace.server.settings;
 
+import io.millrace.broker.activity.ChangeHistory;
 import io.millrace.remote.read.CacheFiles;
 import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;
@@ -27,6 +28,7 @@ public final class DataPermissions {
     public static void restrict(List<Path> directories, Optional<AuditSettings> auditLog) throws IOException {
         for (Path directory : directories) {
             WITH_RECORDS.forEach(name -> close(directory.resolve(name)));
+            closeWithPredecessors(directory.resolve(ChangeHistory.FILE));
         }
         if (auditLog.isPresent()) {
             AuditSettings audit = auditLog.get();

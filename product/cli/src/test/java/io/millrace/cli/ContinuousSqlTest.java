@@ -14,6 +14,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -173,10 +174,11 @@ class ContinuousSqlTest {
         commands.run("topic create amounts");
         send("amounts", 0, firstMs, "{\"n\":\"1\"}", "{\"n\":\"x\"}", "{\"n", "{\"n\":\"2\"}");
         send("amounts", 0, firstMs + 2 * MINUTE_MS, "{\"n\":\"4\"}");
-        send("amounts", 0, firstMs, "{\"n\":\"8\"}");
         String sql = "SELECT sum(value.n::INT) AS n FROM amounts";
         var sums = new Pipeline("amounts", "sums", "sums", sql, windows(1, 3_600_000), "rejected");
         RunningQuery query = run(sums);
+        eventually(() -> assertThat(read("rejected")).hasSize(2));
+        send("amounts", 0, firstMs, "{\"n\":\"8\"}");
         eventually(() -> assertThat(read("rejected")).hasSize(3));
         query.close();
         assertThat(query.messages()).contains("Dead letters of this process so far: 3.");
@@ -191,6 +193,55 @@ class ContinuousSqlTest {
         assertThat(header(read("rejected").getFirst(), "message")).contains("'x'");
         assertThat(commands.run(ExitCode.USAGE, "sql --into sums -g sums --dead-letters amounts", sql))
                 .contains("a topic of its own");
+    }
+
+    @Test
+    void countsUnsortedHistoryAndKeepsLateRecordsByDefault() {
+        commands.run("topic create history");
+        for (int minute : List.of(9, 0, 5, 0, 1)) {
+            send(
+                    "history",
+                    0,
+                    firstMs + minute * MINUTE_MS,
+                    Collections.nCopies(60, "{}").toArray(String[]::new));
+        }
+        RunningQuery query = run(withShortIdle(pipeline("SELECT count(*) AS n FROM history", "history", "visits", 1)));
+        eventually(() -> assertThat(values("visits"))
+                .map(row -> row.replaceFirst(".*:", ""))
+                .containsExactly("120}", "60}", "60}", "60}"));
+        assertThat(commands.run("topic list")).doesNotContain("dlq.visits");
+
+        send("history", 0, firstMs, "late");
+        awaitValues("dlq.visits", List.of("late"));
+        query.close();
+        assertThat(query.messages()).contains("They are in 'dlq.visits'");
+    }
+
+    @Test
+    void refusesRowsThatTheOutputWouldDeleteAtOnce() {
+        commands.run("topic create archive");
+        commands.run("topic create brief -c retention.ms=3600000");
+        send("archive", 0, firstMs, "old");
+        Pipeline copy = pipeline("FROM archive", "archive", "brief", 0);
+
+        String refusal = commands.run(ExitCode.FAILED, "sql --into brief -g brief", copy.sql());
+        assertThat(values("brief")).isEmpty();
+        assertThat(commands.run(
+                        ExitCode.FAILED,
+                        "sql --into brief -g hours --window 2h --check",
+                        "SELECT count(*) FROM archive"))
+                .contains("its window starts");
+
+        commands.run(refusal.replaceFirst("(?s).*millrace (config set .*? --topic brief).*", "$1"));
+        copyUntil(copy, "old");
+    }
+
+    @Test
+    void copiesRecordsThatHaveExpiredInTheInputToo() {
+        commands.run("topic create aged");
+        send("aged", 0, firstMs - Duration.ofDays(10).toMillis(), "expired");
+        send("aged", 0, firstMs, "young");
+        copyUntil(pipeline("FROM aged", "aged", "aged-copy", 0), "expired", "young");
     }
 
     @Test

@@ -246,6 +246,18 @@ class RoleCommandsTest {
     }
 
     @Test
+    void windowsNeedTheTopicForLateRecordsThatAnOwnerHas() throws IOException {
+        InProcessCommands user = createUser("counter");
+        root.run("acl add --user counter --role owner --prefix t.");
+        String windows = query("t.counts", "t.count") + " --window 1m";
+        assertThat(user.run(windows + " --check")).contains("The query can run");
+
+        root.run("acl add --user counter --deny --topic dlq.t.count --create");
+        assertThat(user.run(ExitCode.FAILED, windows)).contains("--topic dlq.t.count --write --create");
+        assertThat(root.run("topic list")).doesNotContain("t.counts");
+    }
+
+    @Test
     void readerGoesOnWithOtherTopicsWhenOneGrantIsRemoved() throws IOException {
         InProcessCommands analyst = createUser("analyst");
         String grant = " --user analyst --role reader --group analysts.* --topic ";

@@ -52,7 +52,8 @@ final class ContinuousOptions {
     @Option(
             names = "--dead-letters",
             paramLabel = "TOPIC",
-            description = "With --into: write late and failing records to this topic, with the reason, and continue.")
+            description =
+                    "With --into: write late and failing records to this topic, with the reason, and continue. Default for late records: dlq.GROUP.")
     @Nullable
     String deadLetters;
 
@@ -128,17 +129,19 @@ final class ContinuousOptions {
             throw CliException.usage(
                     "The query would read its own output for ever. Give --into another topic than '" + input + "'.");
         }
-        if (input.equals(deadLetters) || Objects.equals(into, deadLetters)) {
-            throw CliException.usage("--dead-letters needs a topic of its own, but '" + deadLetters
-                    + "' is the input or the output of the query.");
-        }
         WindowRules rules = null;
         if (window != null) {
             long sizeMs = millis("--window", window, 1);
             long firstStartMs = from instanceof StartPoint.Time(long ms) ? Math.max(0, ms - ms % sizeMs) : 0;
             rules = new WindowRules(sizeMs, millis("--grace", grace, 0), millis("--idle", idle, 1), firstStartMs);
         }
-        return new Pipeline(input, Objects.requireNonNull(into), group, query.text(), rules, deadLetters);
+        var pipeline = new Pipeline(input, Objects.requireNonNull(into), group, query.text(), rules, deadLetters);
+        String letters = pipeline.letterTopic();
+        if (input.equals(letters) || pipeline.output().equals(letters)) {
+            throw CliException.usage("--dead-letters needs a topic of its own, but '" + letters
+                    + "' is the input or the output of the query. Name another one.");
+        }
+        return pipeline;
     }
 
     private static long millis(String option, String text, int min) {

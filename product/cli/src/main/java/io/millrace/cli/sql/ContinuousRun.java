@@ -20,18 +20,12 @@ import io.millrace.sql.continuous.ContinuousQuery;
 import io.millrace.sql.continuous.Evaluation;
 import io.millrace.sql.continuous.Notices;
 import io.millrace.sql.continuous.Pipeline;
-import io.millrace.sql.continuous.WindowRules;
 import java.io.PrintWriter;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
 import org.apache.kafka.clients.admin.Admin;
-import org.jspecify.annotations.Nullable;
 
 /** Runs a continuous query until Ctrl-C. */
 record ContinuousRun(
         SqlCommand options, Engine engine, Query query, CsvQuery files, RecordDecoding decoding, PrintWriter err) {
-    private static final long HOUR_MS = 3_600_000;
 
     /** Closes the engine, because after Ctrl-C the process ends with this method. */
     int run() {
@@ -65,7 +59,6 @@ record ContinuousRun(
             if (clients.consumer().partitionsFor(pipeline.input()).isEmpty()) {
                 throw CliException.topicNotFound(pipeline.input());
             }
-            warnOfUtcWindows(pipeline.windows());
             if (options.continuous.check) {
                 running.check();
                 requireRoom(admin, pipeline.group());
@@ -91,15 +84,6 @@ record ContinuousRun(
                 .ifPresent(reason -> {
                     throw CliException.failed("A new query needs a group and transactional ids. " + reason);
                 });
-    }
-
-    /** Windows start in UTC, while functions of {@code time} use the time zone. */
-    private void warnOfUtcWindows(@Nullable WindowRules rules) {
-        ZoneOffset offset = ZoneId.systemDefault().getRules().getOffset(Instant.now());
-        if (rules != null && offset.getTotalSeconds() * 1000L % rules.sizeMs() != 0 && rules.sizeMs() % HOUR_MS == 0) {
-            tell("Windows are aligned to UTC, not to the hours and days of this machine (" + offset
-                    + "). For local days, use a shorter --window, and add up its rows by time::DATE.");
-        }
     }
 
     private void tell(String message) {

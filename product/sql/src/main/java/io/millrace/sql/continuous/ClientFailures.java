@@ -45,7 +45,7 @@ final class ClientFailures {
             case TransactionalIdAuthorizationException _ -> QueryPermissions.withoutTransactionalIds(pipeline);
             case InvalidRecordException _, RecordTooLargeException _, InvalidTimestampException _ ->
                 "The topic '" + pipeline.output()
-                        + (pipeline.deadLetters() == null ? "" : "' or '" + pipeline.deadLetters())
+                        + (pipeline.letterTopic() == null ? "" : "' or '" + pipeline.letterTopic())
                         + "' rejects a row (" + cause.getMessage()
                         + "). Change the query or the topic's configuration, and start it again with the same --group.";
             default -> null;

@@ -6,6 +6,8 @@ import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -72,7 +74,10 @@ public final class ContinuousQuery {
         if (rules == null) {
             var evaluator = new RecordEvaluator(evaluation, query);
             rows = evaluator.rows();
-            stages = starts -> new RecordStage(evaluator, starts);
+            stages = starts -> {
+                evaluator.keepTombstones(OutputTopic.isCompacted(clients, pipeline));
+                return new RecordStage(evaluator, starts);
+            };
         } else {
             var evaluator = new WindowEvaluator(evaluation, query);
             rows = OutputTopic.Rows.OF_WINDOWS;
@@ -87,14 +92,29 @@ public final class ContinuousQuery {
 
     /** @throws QueryException if the group belongs to another pipeline, may have lost its offsets, or if a permission is missing */
     public void check() {
-        start.isFirst();
+        requireFittingWindows(start.isFirst());
         permissions.require();
+        OutputTopic.prepareLetters(clients, pipeline, true);
         OutputTopic.prepare(clients, pipeline, rows, notices, true);
+    }
+
+    /** A query that has run keeps its windows, because they cannot change. */
+    private void requireFittingWindows(boolean isFirst) {
+        WindowRules rules = pipeline.windows();
+        if (isFirst && rules != null) {
+            rules.requireDaysOf(ZoneId.systemDefault(), Instant.now());
+        }
     }
 
     /** @param fromMs the time of {@code --from}, or 0. The group keeps that of its first start, and leaves out older records */
     public void run(long fromMs) {
         boolean isFirst = start.isFirst();
+        requireFittingWindows(isFirst);
+        // The default topic is created for the first late record. Until then, a query that has run needs no permission
+        // for it.
+        if (isFirst || pipeline.deadLetters() != null) {
+            OutputTopic.prepareLetters(clients, pipeline, pipeline.deadLetters() == null);
+        }
         OutputTopic.prepare(clients, pipeline, rows, notices, false);
         if (isFirst) {
             start.commitFirst(from, fromMs);
@@ -146,10 +166,13 @@ public final class ContinuousQuery {
         reassigned = false;
         List<Integer> indexes =
                 assigned.stream().map(TopicPartition::partition).sorted().toList();
-        var retention = new RetentionWarning(
-                pipeline.output(), () -> OutputTopic.retentionMs(clients, pipeline.output()), notices);
+        OutputRetention retention = OutputTopic.retention(clients, pipeline);
         try (var output = new TransactionalOutput(
-                clients.producer(transactionalId(indexes.getFirst())), pipeline, retention, notices)) {
+                clients.producer(transactionalId(indexes.getFirst())),
+                pipeline,
+                retention,
+                () -> OutputTopic.prepareLetters(clients, pipeline, false),
+                notices)) {
             output.open();
             Map<TopicPartition, OffsetAndMetadata> committed =
                     stableOffsets(assigned, indexes.subList(1, indexes.size()));

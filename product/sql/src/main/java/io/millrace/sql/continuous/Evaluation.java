@@ -47,7 +47,7 @@ public record Evaluation(
                         "The query fails at " + place + ". "
                                 + String.valueOf(cause.getMessage()).replaceFirst("[.\\s]+$", "")
                                 + (cause.dependsOnRecords()
-                                        ? ". Correct it, for example with TRY_CAST, or add --dead-letters TOPIC. Then start"
+                                        ? ". Correct the query, or add --dead-letters TOPIC. Then start"
                                         : ". Start")
                                 + " it again with the same --group.",
                         cause);

@@ -73,9 +73,10 @@ public final class Notices {
     }
 
     /** Counts the dead letters of a committed transaction. */
-    void deadLetters(long count, DeadLetter last) {
+    void deadLetters(String topic, long count, DeadLetter last) {
         deadLetters += count;
-        String message = "Dead letters of this process so far: " + deadLetters + ". The last is offset "
+        String message = "Dead letters of this process so far: " + deadLetters + ". They are in '" + topic
+                + "'. The last is offset "
                 + last.source().offset() + " of partition " + last.source().partition() + ": "
                 + last.cause().message();
         add(Kind.DEAD_LETTERS, () -> message);

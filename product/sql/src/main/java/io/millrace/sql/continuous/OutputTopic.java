@@ -1,5 +1,8 @@
 package io.millrace.sql.continuous;
 
+import com.google.common.math.LongMath;
+import io.millrace.protocol.TimeRetention;
+import io.millrace.sql.QueryException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -9,13 +12,15 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 import org.apache.kafka.common.errors.TopicExistsException;
+import org.jspecify.annotations.Nullable;
 
 /** Prepares the topics into which a continuous query writes. */
 final class OutputTopic {
-    private static final long DEFAULT_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
+    static final long DEFAULT_RETENTION_MS = TimeUnit.DAYS.toMillis(7);
 
     /** Kafka's default. */
     private static final long DEFAULT_MESSAGE_BYTES = 1_048_588;
@@ -30,15 +35,27 @@ final class OutputTopic {
 
     private OutputTopic() {}
 
-    /** Negative if the timestamps of rows do not limit the retention. Kafka's default if the user may not read the configuration. */
-    static long retentionMs(ContinuousClients clients, String topic) {
-        return config(clients, topic)
-                .map(config -> {
-                    boolean expires = deletes(config)
-                            && config.get("message.timestamp.type").value().equals("CreateTime");
-                    return expires ? retentionMs(config) : -1;
-                })
-                .orElse(DEFAULT_RETENTION_MS);
+    static OutputRetention retention(ContinuousClients clients, Pipeline pipeline) {
+        return new OutputRetention(
+                pipeline,
+                config(clients, pipeline.input()).map(OutputTopic::timeRetention),
+                config(clients, pipeline.output())
+                        .map(config ->
+                                config.get("message.timestamp.type").value().equals("CreateTime")
+                                        ? timeRetention(config)
+                                        : new TimeRetention(-1)));
+    }
+
+    private static TimeRetention timeRetention(Config config) {
+        return TimeRetention.of(key -> config.get(key).value());
+    }
+
+    /** Goes by the input if the user may not read the configuration of the output. */
+    static boolean isCompacted(ContinuousClients clients, Pipeline pipeline) {
+        return config(clients, pipeline.output())
+                .or(() -> config(clients, pipeline.input()))
+                .filter(config -> config.get("cleanup.policy").value().contains("compact"))
+                .isPresent();
     }
 
     private static long retentionMs(Config config) {
@@ -57,21 +74,26 @@ final class OutputTopic {
     }
 
     /**
-     * Creates the missing topics. They keep records as long as the input does, because rows keep their times.
+     * Creates the output if it is missing. It keeps records as long as the input does, because rows keep their times.
      *
-     * @param validateOnly only asks the cluster whether it would create them
+     * @param validateOnly only asks the cluster whether it would create it
      */
     static void prepare(
             ContinuousClients clients, Pipeline pipeline, Rows rows, Notices notices, boolean validateOnly) {
         Optional<Config> input = config(clients, pipeline.input());
         int partitions = clients.consumer().partitionsFor(pipeline.input()).size();
-        if (!create(
-                        clients,
-                        pipeline.output(),
-                        partitions,
-                        input.map(config -> outputConfig(config, rows)),
-                        validateOnly)
-                && rows != Rows.OF_WINDOWS
+        if (create(
+                clients,
+                pipeline.output(),
+                partitions,
+                input.map(config -> outputConfig(config, rows, pipeline.windows())),
+                validateOnly)) {
+            return;
+        }
+        if (pipeline.windows() != null) {
+            retention(clients, pipeline).requireRoomForWindows();
+        }
+        if (rows != Rows.OF_WINDOWS
                 && input.filter(config -> !deletes(config)).isPresent()
                 && config(clients, pipeline.output())
                         .filter(config -> deletes(config) && retentionMs(config) >= 0)
@@ -81,16 +103,44 @@ final class OutputTopic {
                     + (rows == Rows.WITH_SAME_KEYS ? "cleanup.policy=compact" : "retention.ms=-1") + " --topic "
                     + pipeline.output());
         }
-        if (pipeline.deadLetters() != null) {
-            create(clients, pipeline.deadLetters(), 1, input.map(OutputTopic::deadLetterConfig), validateOnly);
+    }
+
+    /** @throws QueryException if the user may not create or write the topic for dead letters */
+    static void prepareLetters(ContinuousClients clients, Pipeline pipeline, boolean validateOnly) {
+        String topic = pipeline.letterTopic();
+        if (topic == null) {
+            return;
         }
+        try {
+            if (create(
+                            clients,
+                            topic,
+                            1,
+                            config(clients, pipeline.input()).map(OutputTopic::deadLetterConfig),
+                            validateOnly)
+                    || new QueryPermissions(pipeline, clients).allows(topic, AclOperation.WRITE)) {
+                return;
+            }
+        } catch (TopicAuthorizationException e) {
+            throw lettersDenied(topic, e);
+        }
+        throw lettersDenied(topic, null);
+    }
+
+    private static QueryException lettersDenied(String topic, @Nullable Throwable cause) {
+        return QueryException.failed(
+                "Not authorized: the query needs Write on the topic '" + topic
+                        + "' for the records that it cannot use, such as"
+                        + " late ones. Name another topic with --dead-letters, or allow it with: millrace acl add --user USER --topic "
+                        + topic + " --write --create",
+                cause);
     }
 
     private static boolean deletes(Config config) {
         return config.get("cleanup.policy").value().contains("delete");
     }
 
-    private static Map<String, String> outputConfig(Config input, Rows rows) {
+    private static Map<String, String> outputConfig(Config input, Rows rows, @Nullable WindowRules windows) {
         Map<String, String> config = new HashMap<>();
         String policy = input.get("cleanup.policy").value();
         if (rows == Rows.WITH_SAME_KEYS && policy.contains("compact")) {
@@ -98,7 +148,12 @@ final class OutputTopic {
             Stream.of("delete.retention.ms", "min.compaction.lag.ms")
                     .forEach(key -> config.put(key, input.get(key).value()));
         }
-        long retentionMs = deletes(input) ? retentionMs(input) : -1;
+        long retentionMs = timeRetention(input).retentionMs();
+        if (retentionMs >= 0 && windows != null && windows.sizeMs() + windows.graceMs() >= TimeUnit.DAYS.toMillis(1)) {
+            // A row is this old when it is written.
+            retentionMs = LongMath.saturatedAdd(
+                    Math.max(retentionMs, DEFAULT_RETENTION_MS), windows.sizeMs() + windows.graceMs());
+        }
         if (retentionMs < 0 || retentionMs > DEFAULT_RETENTION_MS) {
             config.put("retention.ms", String.valueOf(retentionMs));
         }
@@ -110,7 +165,7 @@ final class OutputTopic {
 
     /** A letter is the only copy of its record once the input has deleted that, so compaction must not remove it. */
     private static Map<String, String> deadLetterConfig(Config input) {
-        Map<String, String> config = outputConfig(input, Rows.OF_RECORDS);
+        Map<String, String> config = outputConfig(input, Rows.OF_RECORDS, null);
         config.put("cleanup.policy", "delete");
         config.put(
                 "max.message.bytes",

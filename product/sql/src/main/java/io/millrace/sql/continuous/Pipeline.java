@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The topics and the group of a continuous query.
  *
  * @param windows null for a query on single records
- * @param deadLetters the topic for late and failing records, or null
+ * @param deadLetters the topic that the user has named for late and failing records, or null
  */
 public record Pipeline(
         String input,
@@ -17,6 +17,17 @@ public record Pipeline(
         String sql,
         @Nullable WindowRules windows,
         @Nullable String deadLetters) {
+    private static final int TOPIC_LENGTH_MAX = 249;
+
+    /** The topic for dead letters. Windows always have one, for their late records. The owner of a prefix may use its default name. */
+    public @Nullable String letterTopic() {
+        if (deadLetters != null || windows == null) {
+            return deadLetters;
+        }
+        String name = "dlq." + group.replaceAll("[^\\w.-]", "_");
+        return name.substring(0, Math.min(name.length(), TOPIC_LENGTH_MAX));
+    }
+
     String queryHash() {
         return Integer.toHexString(sql.hashCode());
     }

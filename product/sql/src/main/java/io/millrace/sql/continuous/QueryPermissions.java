@@ -25,9 +25,6 @@ record QueryPermissions(Pipeline pipeline, ContinuousClients clients) {
     void require() {
         requireOnTopic(pipeline.input(), AclOperation.READ, "Read");
         requireOnTopic(pipeline.output(), AclOperation.WRITE, "Write");
-        if (pipeline.deadLetters() != null) {
-            requireOnTopic(pipeline.deadLetters(), AclOperation.WRITE, "Write");
-        }
         if (!mayJoinGroup()) {
             throw QueryException.failed(missing("Read on the group '" + pipeline.group() + "'"), null);
         }
@@ -52,8 +49,14 @@ record QueryPermissions(Pipeline pipeline, ContinuousClients clients) {
     }
 
     private void requireOnTopic(String topic, AclOperation operation, String name) {
+        if (!allows(topic, operation)) {
+            throw QueryException.failed(missing(name + " on the topic '" + topic + "'"), null);
+        }
+    }
+
+    boolean allows(String topic, AclOperation operation) {
         if (clients.consumer().partitionsFor(topic).isEmpty()) {
-            return;
+            return true;
         }
         var options = new DescribeTopicsOptions().includeAuthorizedOperations(true);
         Set<AclOperation> allowed = Objects.requireNonNull(ContinuousClients.await(clients.admin()
@@ -61,9 +64,7 @@ record QueryPermissions(Pipeline pipeline, ContinuousClients clients) {
                                 .allTopicNames())
                         .get(topic))
                 .authorizedOperations();
-        if (allowed != null && !allowed.contains(operation)) {
-            throw QueryException.failed(missing(name + " on the topic '" + topic + "'"), null);
-        }
+        return allowed == null || allowed.contains(operation);
     }
 
     /** Removing an unknown member needs Read, also in a group that does not exist yet. */

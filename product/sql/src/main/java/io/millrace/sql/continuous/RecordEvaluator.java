@@ -79,8 +79,9 @@ final class RecordEvaluator {
     private final TopicQuery query;
     private final Map<String, Select> statementsByTypes = new HashMap<>();
     private final Function<ConsumerRecord<byte[], byte[]>, @Nullable String> wholeValues;
+    private final FieldSpellings spellings;
     private boolean hasCheckedFields;
-    private boolean hasWarnedOfTombstone;
+    private boolean keepsTombstones;
 
     RecordEvaluator(Evaluation evaluation, Query original) {
         this.evaluation = evaluation;
@@ -88,6 +89,7 @@ final class RecordEvaluator {
         Query planned = plan.query().withDecimalsOnlyWhereNamed();
         this.table = planned.tables().getFirst();
         this.query = evaluation.prepare(planned);
+        this.spellings = new FieldSpellings(planned.tree(), table.paths());
         this.wholeValues = RecordTypes.wholeValues(evaluation.decoding());
         evaluation.check(() -> evaluate(RecordTypes.UNDECODABLE, List.of()));
     }
@@ -96,6 +98,11 @@ final class RecordEvaluator {
         return plan.copied().contains(RowEncoding.KEY) && plan.hasOneRowPerRecord()
                 ? OutputTopic.Rows.WITH_SAME_KEYS
                 : OutputTopic.Rows.OF_RECORDS;
+    }
+
+    /** In a compacted output, a row with a value would keep a deleted key alive. A query that asks for tombstones decides itself. */
+    void keepTombstones(boolean isOutputCompacted) {
+        keepsTombstones = isOutputCompacted && plan.copied().contains(RowEncoding.KEY) && !plan.testsForTombstone();
     }
 
     /** Sends nothing before all records are evaluated, because the transaction could time out meanwhile. */
@@ -107,8 +114,8 @@ final class RecordEvaluator {
         groups.remove(RecordTypes.UNDECODABLE);
         if (!hasCheckedFields
                 && groups.values().stream().flatMap(List::stream).anyMatch(entry -> entry.value() != null)) {
-            hasCheckedFields = true;
             checkFields(records);
+            hasCheckedFields = true;
         }
         rows.sort(LOG_ORDER);
         var sources = records.stream()
@@ -132,6 +139,7 @@ final class RecordEvaluator {
 
     /** A misspelled name would otherwise filter out all records, or leave a field unmasked, without notice. */
     private void checkFields(List<ConsumerRecord<byte[], byte[]>> records) {
+        spellings.requireNoTypos(records.stream().map(wholeValues));
         Set<List<String>> named = Stream.concat(table.paths().stream(), plan.impliedFields().stream())
                 .filter(path -> !path.getLast().startsWith(RecordPlan.PREFIX))
                 .collect(Collectors.toSet());
@@ -142,18 +150,8 @@ final class RecordEvaluator {
 
     private void send(Row row, ConsumerRecord<byte[], byte[]> source, RowSink output) {
         boolean copiesValue = plan.copied().contains(RowEncoding.VALUE)
-                || (source.value() == null && (plan.editsValue() || RowEncoding.hasOnlyNulls(row.value())));
-        if (source.value() == null
-                && !copiesValue
-                && !hasWarnedOfTombstone
-                && plan.copied().contains(RowEncoding.KEY)) {
-            hasWarnedOfTombstone = true;
-            evaluation
-                    .notices()
-                    .once("The tombstone at offset " + source.offset() + " of partition " + source.partition()
-                            + " gets a value, so it does not delete its key in the output. To keep tombstones, select"
-                            + " CASE WHEN valueText IS NOT NULL THEN ... END AS value.");
-        }
+                || (source.value() == null
+                        && (keepsTombstones || plan.editsValue() || RowEncoding.hasOnlyNulls(row.value())));
         output.send(
                 source.partition(),
                 source.timestamp(),
@@ -251,6 +249,10 @@ final class RecordEvaluator {
             rows.clear();
             evaluation.engine().rows(select.sql(), cells -> rows.add(Row.of(cells, plan, select)));
         });
+        for (Row row : rows) {
+            spellings.requireMasked(row.key());
+            spellings.requireMasked(row.value());
+        }
         query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
         evaluation.notices().skipped(query);
         return rows;

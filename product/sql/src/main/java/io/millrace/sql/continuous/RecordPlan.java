@@ -54,7 +54,7 @@ record RecordPlan(
     static final String END = PREFIX + "end";
 
     private static final Set<String> EDITS = Set.of("struct_update", "struct_insert");
-    private static final List<String> PARTS = List.of(RowEncoding.KEY, RowEncoding.VALUE, RowEncoding.HEADERS);
+    static final List<String> PARTS = List.of(RowEncoding.KEY, RowEncoding.VALUE, RowEncoding.HEADERS);
 
     static RecordPlan of(Engine engine, Query original) {
         String topic = original.topics().getFirst();
@@ -133,6 +133,19 @@ record RecordPlan(
         origins.putIfAbsent(RowEncoding.VALUE, scope.originOfRow(fields, fieldColumns));
         origins.values().removeIf(Origin.UNKNOWN::equals);
         return origins;
+    }
+
+    /** Returns true if the selected columns ask whether the record is a tombstone. */
+    boolean testsForTombstone() {
+        return items.stream().flatMap(RecordPlan::nullTests).anyMatch(name -> name.matches("(?i)value(Text)?"));
+    }
+
+    private static Stream<String> nullTests(JsonNode node) {
+        JsonNode names = node.at("/children/0/column_names");
+        Stream<String> own = node.path("type").asText().matches("OPERATOR_IS_(NOT_)?NULL")
+                ? Stream.of(names.path(names.size() - 1).asText())
+                : Stream.empty();
+        return Stream.concat(own, node.valueStream().flatMap(RecordPlan::nullTests));
     }
 
     /** Returns false if a join or {@code unnest} can turn a record into several rows. */
@@ -214,7 +227,7 @@ record RecordPlan(
         node.forEach(child -> addUpdatedFields(child, paths));
     }
 
-    private static Stream<String> changedNames(JsonNode star) {
+    static Stream<String> changedNames(JsonNode star) {
         return Stream.concat(
                         star.path("exclude_list").valueStream(),
                         star.path("replace_list").valueStream().map(each -> each.path("key")))

@@ -18,21 +18,29 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
     private final Pipeline pipeline;
     private final String topic;
     private final Notices notices;
-    private final RetentionWarning retention;
+    private final OutputRetention retention;
+    private final Runnable prepareLetterTopic;
     private final AtomicReference<@Nullable KafkaException> sendFailure = new AtomicReference<>();
     private @Nullable DeadLetter lastLetter;
     private long letters;
     private int partitions;
     private long beginMs;
     private boolean inTransaction;
+    private boolean hasLetterTopic;
 
+    /** @param prepareLetterTopic runs before the first dead letter */
     TransactionalOutput(
-            Producer<byte[], byte[]> producer, Pipeline pipeline, RetentionWarning retention, Notices notices) {
+            Producer<byte[], byte[]> producer,
+            Pipeline pipeline,
+            OutputRetention retention,
+            Runnable prepareLetterTopic,
+            Notices notices) {
         this.producer = producer;
         this.pipeline = pipeline;
         this.topic = pipeline.output();
         this.notices = notices;
         this.retention = retention;
+        this.prepareLetterTopic = prepareLetterTopic;
     }
 
     /** Fences the previous producer with this id, and waits until its transaction has ended. */
@@ -45,17 +53,19 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
             int source, long timestampMs, byte @Nullable [] key, byte @Nullable [] value, Iterable<Header> headers) {
         begin();
         requireNoSendFailure();
-        if (timestampMs >= 0) {
-            retention.check(beginMs - timestampMs);
-        }
+        retention.require(timestampMs, beginMs);
         Integer partition = key == null ? source % partitions : null;
         send(new ProducerRecord<>(topic, partition, timestampMs < 0 ? null : timestampMs, key, value, headers));
     }
 
     void send(DeadLetter letter) {
+        if (!hasLetterTopic) {
+            prepareLetterTopic.run();
+            hasLetterTopic = true;
+        }
         begin();
         requireNoSendFailure();
-        send(letter.toRecord(Objects.requireNonNull(pipeline.deadLetters()), pipeline.group()));
+        send(letter.toRecord(Objects.requireNonNull(pipeline.letterTopic()), pipeline.group()));
         lastLetter = letter;
         letters++;
     }
@@ -78,7 +88,7 @@ final class TransactionalOutput implements RowSink, AutoCloseable {
         producer.commitTransaction();
         inTransaction = false;
         if (lastLetter != null) {
-            notices.deadLetters(letters, lastLetter);
+            notices.deadLetters(Objects.requireNonNull(pipeline.letterTopic()), letters, lastLetter);
             lastLetter = null;
             letters = 0;
         }

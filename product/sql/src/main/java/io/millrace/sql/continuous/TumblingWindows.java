@@ -14,9 +14,9 @@ import java.util.TreeSet;
 /**
  * Decides which records belong to a window, when a window is complete, and from where a restart reads. It does no I/O.
  *
- * <p>The time of a partition is its highest timestamp so far. A record is late by the time of its own partition, and a window is complete
- * when it is over in all partitions. So the result does not depend on the order in which partitions are fetched. If other queries write
- * the input, a window also waits for their watermark, and only the records of written windows are late.
+ * <p>The time of a partition is its highest timestamp so far. A window is complete when it is over in all partitions. It also waits for the
+ * records that were stored at the start, and for the watermark of other queries that write the input. Only a record that is older than the end
+ * of the last written window is late.
  */
 final class TumblingWindows {
     /** An open window holds back the committed offset, so a record cannot wait for ever. This is also the default limit of brokers. */
@@ -25,7 +25,7 @@ final class TumblingWindows {
     /** A longer time without news from a leader may hide an outage. */
     private static final long OBSERVATION_GAP_MAX_MS = 5_000;
 
-    /** With more open windows, the oldest does not wait for other queries, because each takes memory. */
+    /** With more open windows, the oldest waits neither for stored records nor for other queries, because each takes memory. */
     private static final int HELD_WINDOWS_MAX = 50_000;
 
     private static final long NEVER = -1;
@@ -49,9 +49,7 @@ final class TumblingWindows {
         long timeMs;
         long dropped;
 
-        /** The most records before {@link #countedUntil} that can be late again without being counted again. */
-        long countedDrops;
-
+        long storedUntil;
         long quietSinceMs = NEVER;
         long idleAtMs = NEVER;
         long observedAtMs = NEVER;
@@ -61,7 +59,6 @@ final class TumblingWindows {
             timeMs = start.timeMs();
             countedUntil = start.countedUntil();
             dropped = start.dropped();
-            countedDrops = start.dropped();
         }
     }
 
@@ -95,14 +92,6 @@ final class TumblingWindows {
         if (startMs < writtenUntilMs) {
             return drop(partition, offset, Verdict.LATE);
         }
-        if (upstreamMs == UpstreamWatermark.UNLIMITED && rules.isOver(startMs, timeBeforeMs)) {
-            // Before a restart with a shorter grace period, this record may have been accepted.
-            if (offset < partition.countedUntil && partition.countedDrops-- > 0) {
-                return Verdict.REPLAYED;
-            }
-            partition.dropped++;
-            return Verdict.LATE;
-        }
         if (isPast) {
             notIdle(index);
         }
@@ -121,6 +110,11 @@ final class TumblingWindows {
         return reason;
     }
 
+    /** Makes all windows wait until these offsets are read, so that the records before them are counted in any order. */
+    void awaitStored(Map<Integer, Long> endOffsets) {
+        partitions.forEach((index, partition) -> partition.storedUntil = endOffsets.getOrDefault(index, 0L));
+    }
+
     /** Sets the time before which the records so far include all rows of the queries that write the input. */
     void upstreamAt(long timeMs) {
         upstreamMs = timeMs;
@@ -132,15 +126,24 @@ final class TumblingWindows {
 
     /** Returns true if the oldest open window waits only for the queries that write the input. */
     boolean waitsForUpstream() {
-        return isHeld() && partitions.values().stream().allMatch(this::hasPassedOldest);
+        return isHeld() && !lacksStored() && partitions.values().stream().allMatch(this::hasPassedOldest);
     }
 
     private boolean isHeld() {
-        return !open.isEmpty() && open.first() + rules.sizeMs() > upstreamMs && open.size() <= HELD_WINDOWS_MAX;
+        return !open.isEmpty()
+                && open.size() <= HELD_WINDOWS_MAX
+                && (open.first() + rules.sizeMs() > upstreamMs || lacksStored());
     }
 
+    private boolean lacksStored() {
+        return partitions.values().stream().anyMatch(partition -> partition.position < partition.storedUntil);
+    }
+
+    /** After a restart, a record that was accepted beyond the grace period must be read again before its window is written. */
     private boolean hasPassedOldest(Partition partition) {
-        return !open.isEmpty() && rules.isOver(open.first(), Math.max(partition.timeMs, partition.idleAtMs));
+        return !open.isEmpty()
+                && partition.position >= partition.countedUntil
+                && rules.isOver(open.first(), Math.max(partition.timeMs, partition.idleAtMs));
     }
 
     /** Passes transaction markers and aborted records. */
@@ -175,7 +178,7 @@ final class TumblingWindows {
 
     /** Returns the start of the oldest open window if it is complete. */
     OptionalLong nextComplete() {
-        return partitions.keySet().stream().allMatch(this::isAhead)
+        return !isHeld() && partitions.values().stream().allMatch(this::hasPassedOldest)
                 ? OptionalLong.of(open.first())
                 : OptionalLong.empty();
     }

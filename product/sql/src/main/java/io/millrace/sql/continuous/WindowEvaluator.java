@@ -3,6 +3,7 @@ package io.millrace.sql.continuous;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
+import io.millrace.sql.RecordTypes;
 import io.millrace.sql.ResultColumn;
 import io.millrace.sql.ResultRows;
 import io.millrace.sql.SqlText;
@@ -15,8 +16,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Runs a query on the records of one window, with the types of these records only. */
@@ -25,6 +28,7 @@ final class WindowEvaluator {
     private static final String ROWS = "\"the window\"";
 
     private static final int CHUNK_BYTES = 1 << 20;
+    private static final int CHECKED_RECORDS_MAX = 1_000;
 
     private record Place(int partition, long offset) {
         static Place of(ConsumerRecord<?, ?> entry) {
@@ -37,18 +41,25 @@ final class WindowEvaluator {
     private final TopicQuery query;
     private final TableUse table;
     private final Set<List<String>> impliedFields;
+    private final FieldSpellings spellings;
+    private boolean hasCheckedFields;
 
     WindowEvaluator(Evaluation evaluation, Query parsed) {
         this.evaluation = evaluation;
         this.relation = parsed.relation();
         this.query = evaluation.prepare(parsed);
         this.table = parsed.tables().getFirst();
+        this.spellings = new FieldSpellings(parsed.tree(), table.paths());
         this.impliedFields = RecordPlan.impliedFields(parsed.tree().findParents("relation_name"));
         evaluation.check(() -> query.runOnPart(_ -> RecordSource.of(List.of()), () -> store(0, 0)));
     }
 
     /** Sends no row if it fails. */
     void run(RecordSource records, long startMs, long endMs, RowSink output) {
+        if (!hasCheckedFields) {
+            checkFields(records);
+            hasCheckedFields = true;
+        }
         try {
             evaluate(records, () -> store(startMs, endMs));
         } finally {
@@ -68,6 +79,15 @@ final class WindowEvaluator {
                                 RowEncoding.bytes(row.get(0)),
                                 RowEncoding.bytes(RecordPlan.removePlaceholders(row.get(1))),
                                 RowEncoding.headers(row.get(2))));
+    }
+
+    private void checkFields(RecordSource records) {
+        try (RecordSource.Cursor all = records.open()) {
+            spellings.requireNoTypos(Stream.generate(all::next)
+                    .takeWhile(Objects::nonNull)
+                    .limit(CHECKED_RECORDS_MAX)
+                    .map(RecordTypes.wholeValues(evaluation.decoding())));
+        }
     }
 
     /**
@@ -171,5 +191,8 @@ final class WindowEvaluator {
                 .engine()
                 .execute("CREATE OR REPLACE TEMP TABLE %s AS SELECT %s::VARCHAR AS k, %s AS v, %s::VARCHAR AS h FROM %s"
                         .formatted(ROWS, key, ResultRows.jsonObject(fields), headers, rows.relation()));
+        if (spellings.hasMasks()) {
+            evaluation.engine().rows("SELECT k, v FROM " + ROWS, row -> row.forEach(spellings::requireMasked));
+        }
     }
 }

@@ -3,6 +3,7 @@ package io.millrace.sql.continuous;
 import io.millrace.sql.QueryException;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -21,6 +22,9 @@ final class WindowStage implements Stage {
 
     /** A larger window gets a transaction of its own, and more dead letters cause one. */
     private static final long LARGE_BYTES = HEAP_BYTES_MAX / 4;
+
+    /** Windows wait for the rest of the stored records until they take this much, most of it in temporary files. */
+    private static final long STORED_BYTES_MAX = 512 << 20;
 
     private static final long UPSTREAM_NOTICE_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long TRANSACTION_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
@@ -61,6 +65,9 @@ final class WindowStage implements Stage {
         this.files = new SpillFiles(evaluation.temporaryDirectory());
         this.windows = new TumblingWindows(rules, starts);
         this.written = starts;
+        Map<Integer, Long> ends = new HashMap<>();
+        clients.consumer().endOffsets(partitions).forEach((partition, end) -> ends.put(partition.partition(), end));
+        windows.awaitStored(ends);
     }
 
     @Override
@@ -85,6 +92,9 @@ final class WindowStage implements Stage {
             open.values().stream().filter(window -> window.heapBytes() > 0).forEach(WindowRecords::spill);
             spilledBytes += heapBytes;
             heapBytes = 0;
+            if (spilledBytes > STORED_BYTES_MAX) {
+                windows.awaitStored(Map.of());
+            }
         }
         limitReadAhead();
     }
@@ -123,10 +133,8 @@ final class WindowStage implements Stage {
     }
 
     private void dropped(ConsumerRecord<byte[], byte[]> entry, DeadLetter.Reason reason, String fact) {
-        if (evaluation.hasDeadLetters()) {
-            late.add(new DeadLetter(entry, new DeadLetter.Cause(reason, "The record " + fact)));
-            lateBytes += Stage.heapBytes(entry);
-        }
+        late.add(new DeadLetter(entry, new DeadLetter.Cause(reason, "The record " + fact)));
+        lateBytes += Stage.heapBytes(entry);
         evaluation
                 .notices()
                 .add(

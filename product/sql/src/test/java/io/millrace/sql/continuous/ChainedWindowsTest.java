@@ -55,10 +55,10 @@ class ChainedWindowsTest {
     }
 
     @Test
-    void countsRecordThatBecomesLateThroughRestart() {
+    void acceptsRecordOfUnwrittenWindowAgainAfterRestart() {
         var windows = new TumblingWindows(RULES, Map.of(0, new QueryCheckpoint(0, 0, 0, 2, 0)));
         assertThat(windows.add(0, 0, 50_000, FIRST_MS)).isEqualTo(Verdict.ACCEPTED);
-        assertThat(windows.add(0, 1, 10_000, FIRST_MS)).isEqualTo(Verdict.LATE);
+        assertThat(windows.add(0, 1, 10_000, FIRST_MS)).isEqualTo(Verdict.ACCEPTED);
     }
 
     /** The topic t0 has the input, and the group gN copies tN to the next topic. A record is its timestamp. */

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("system")
 class EvaluatorsTest {
@@ -210,9 +211,17 @@ class EvaluatorsTest {
     }
 
     @Test
-    void warnsOnceOfTombstonesThatGetAValue() {
-        run("SELECT key, value.*, 'shop' AS origin FROM t", records("{'n':1}", null, null));
-        assertThat(told).singleElement().asString().contains("tombstone at offset 1");
+    void keepsTombstonesInCompactedOutputUnlessTheQueryAsksForThem() {
+        String marked = "SELECT key, 'shop' AS origin FROM t";
+        Map.of(marked, "null", "SELECT key, t.value IS NULL AS gone FROM t", "{'gone':true}")
+                .forEach((sql, value) -> {
+                    RecordEvaluator evaluator = evaluator(sql);
+                    evaluator.keepTombstones(true);
+                    sent.clear();
+                    evaluator.run(records((String) null), this::send, letters::add);
+                    assertThat(sent).containsExactly("0 k0 " + value + " []");
+                });
+        assertThat(run(marked, records((String) null))).containsExactly("0 k0 {'origin':'shop'} []");
     }
 
     @Test
@@ -361,20 +370,60 @@ class EvaluatorsTest {
     }
 
     @Test
-    void warnsOfMisspelledFields() {
-        run("SELECT value.* EXCLUDE (emial) FROM t", records("{'email':'a'}"));
-        run("FROM t WHERE value.totl > 1", records("{'total':2}"));
-        run("SELECT struct_update(value, e := upper(value.e)) AS value FROM t", records("{'e':'a'}", "{'E':'b'}"));
-        assertThat(String.join(" ", told)).contains("value.emial is NULL", "value.totl is NULL", "the field 'E'");
+    void stopsAtMisspelledFieldsButNotAtAbsentOnes() {
+        assertThatThrownBy(() -> run("SELECT value.* EXCLUDE (emial) FROM t", records("text", "{'email':'a'}")))
+                .hasMessageContainingAll("'emial'", "'email'");
+        assertThatThrownBy(() -> run("FROM t WHERE value.totl > 1", records("{'total':2}")))
+                .hasMessageContainingAll("'totl'", "'total'");
+        assertThatThrownBy(() -> run("SELECT value.* EXCLUDE (email) FROM t", records("{'after':{'email':'a'}}")))
+                .hasMessageContaining("whole path");
+        assertThat(sent).isEmpty();
+
+        assertThat(run("SELECT value.* EXCLUDE (phone2, min) FROM t", records("{'phone1':1,'max':2}")))
+                .hasSize(1);
+        assertThat(run(
+                        "SELECT struct_update(value, id := 1, userId := value.user_id) AS value FROM t",
+                        records("{'user_id':7,'item':{'id':2}}")))
+                .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "struct_update(value, email := sha256(value.email)) AS value",
+                "struct_update(value, email := '*') AS value",
+                "value.* EXCLUDE (email)",
+                "value.* REPLACE (sha256(value.email) AS email)",
+                "json_merge_patch(to_json(value), '{\"email\":null}') AS value"
+            })
+    void maskLeavesNoOtherSpellingReadable(String mask) {
+        var lenient = new Evaluation(engine, evaluation.decoding(), true, true, Path.of(""), evaluation.notices());
+        Query query = Query.parse(engine, "SELECT " + mask + " FROM t");
+        var records = records(
+                "{'id':1,'email':'a@b'}",
+                "{'id':2,'Email':'a@b'}",
+                "{'id':3,'EMAIL':'a@b','email':'a@b'}",
+                "{'id':4,'e-mail':'a@b'}",
+                "{'id':5,'n':NaN,'user':{'Email':'a@b'}}");
+
+        new RecordEvaluator(lenient, query).run(records, this::send, letters::add);
+        assertThat(sent.size() + letters.size()).isEqualTo(records.size());
+        new WindowEvaluator(lenient, query)
+                .runWithoutFailing(RecordSource.of(records), 0, 1_000, this::send, letters::add);
+
+        assertThat(sent).isNotEmpty().noneMatch(row -> row.contains("@"));
+        assertThatThrownBy(() -> evaluator(query.text()).run(records, this::send, letters::add))
+                .hasMessageContaining("would stay as it is")
+                .hasMessageNotContaining("a@b");
     }
 
     @Test
-    void warnsOfMisspelledMaskAfterSkippedRecordsAndManyWarnings() {
+    void namesAbsentMaskAfterSkippedRecordsAndManyWarnings() {
         IntStream.range(0, 100).forEach(i -> evaluation.notices().once("warning " + i));
-        RecordEvaluator evaluator = evaluator("SELECT value.* EXCLUDE (emial) FROM t");
+        RecordEvaluator evaluator = evaluator("SELECT value.* EXCLUDE (phone) FROM t");
         evaluator.run(records("text"), this::send, letters::add);
         evaluator.run(records("{'email':'a','unset':null}"), this::send, letters::add);
-        assertThat(String.join(" ", told)).contains("value.emial is NULL").doesNotContain("unset");
+        assertThat(String.join(" ", told)).contains("value.phone is NULL").doesNotContain("unset");
     }
 
     @Test

@@ -1,8 +1,11 @@
 package io.millrace.sql.continuous;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.sql.continuous.TumblingWindows.Verdict;
+import java.time.Instant;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,10 +25,10 @@ class TumblingWindowsTest {
 
     private final TumblingWindows windows = new TumblingWindows(RULES, START);
 
-    private record Result(List<Set<String>> windows, long dropped) {}
+    private record Result(List<Set<String>> windows, List<String> late, long dropped) {}
 
     @Test
-    void givesTheSameResultForAnyOrderOfFetchesAndCrashes() {
+    void putsEachRecordOnceIntoItsWindowOrAmongTheLateOnes() {
         long firstSeed = Long.getLong("seed", 1);
         for (long seed = firstSeed; seed < firstSeed + 200; seed++) {
             Random random = new Random(seed);
@@ -34,32 +37,56 @@ class TumblingWindowsTest {
                 long step = random.nextInt(3, 40);
                 Arrays.setAll(partition, offset -> offset * step + random.nextInt(200));
             }
-            assertThat(runWithCrashes(times, random)).as("seed %d", seed).isEqualTo(expected(times));
+            Result live = runWithCrashes(times, random, false);
+            assertThat(live.windows()).as("seed %d", seed).isEqualTo(windowsWithout(times, live.late()));
+            assertThat(live.late())
+                    .as("seed %d", seed)
+                    .doesNotHaveDuplicates()
+                    .hasSize((int) live.dropped())
+                    .isSubsetOf(beyondGrace(times));
+            assertThat(runWithCrashes(times, random, true))
+                    .as("stored records, seed %d", seed)
+                    .isEqualTo(new Result(windowsWithout(times, List.of()), List.of(), 0));
         }
     }
 
-    private static Result expected(long[][] times) {
+    private static List<Set<String>> windowsWithout(long[][] times, List<String> late) {
         Map<Long, Set<String>> members = new TreeMap<>();
-        long late = 0;
+        for (int partition = 0; partition < 2; partition++) {
+            for (int offset = 0; offset < RECORDS; offset++) {
+                if (!late.contains(partition + "@" + offset)) {
+                    members.computeIfAbsent(times[partition][offset] / 100, _ -> new TreeSet<>())
+                            .add(partition + "@" + offset);
+                }
+            }
+        }
+        return List.copyOf(members.values());
+    }
+
+    private static List<String> beyondGrace(long[][] times) {
+        List<String> records = new ArrayList<>();
         for (int partition = 0; partition < 2; partition++) {
             for (int offset = 0; offset < RECORDS; offset++) {
                 long end = (times[partition][offset] / 100 + 1) * 100;
                 if (Arrays.stream(times[partition], 0, offset).anyMatch(earlier -> earlier >= end + 30)) {
-                    late++;
-                } else {
-                    members.computeIfAbsent(end, _ -> new TreeSet<>()).add(partition + "@" + offset);
+                    records.add(partition + "@" + offset);
                 }
             }
         }
-        return new Result(List.copyOf(members.values()), late);
+        return records;
     }
 
-    private static Result runWithCrashes(long[][] times, Random random) {
+    private static Result runWithCrashes(long[][] times, Random random, boolean areStored) {
+        List<String> late = new ArrayList<>();
         List<Set<String>> written = new ArrayList<>();
         Map<Integer, QueryCheckpoint> committed = START;
         long nowMs = NOW_MS;
         while (committed.values().stream().anyMatch(checkpoint -> checkpoint.offset() < RECORDS)) {
             TumblingWindows process = new TumblingWindows(RULES, committed);
+            if (areStored) {
+                process.awaitStored(Map.of(0, (long) RECORDS, 1, (long) RECORDS));
+            }
+            List<String> uncommittedLate = new ArrayList<>();
             Map<Long, Set<String>> members = new TreeMap<>();
             List<Set<String>> uncommitted = new ArrayList<>();
             int[] next = new int[2];
@@ -69,7 +96,10 @@ class TumblingWindowsTest {
                 for (int left = random.nextInt(20); left > 0 && next[partition] < RECORDS; left--) {
                     int offset = next[partition]++;
                     long timeMs = times[partition][offset];
-                    if (process.add(partition, offset, timeMs, nowMs) == Verdict.ACCEPTED) {
+                    Verdict verdict = process.add(partition, offset, timeMs, nowMs);
+                    if (verdict == Verdict.LATE) {
+                        uncommittedLate.add(partition + "@" + offset);
+                    } else if (verdict == Verdict.ACCEPTED) {
                         members.computeIfAbsent(RULES.startOf(timeMs), _ -> new TreeSet<>())
                                 .add(partition + "@" + offset);
                     }
@@ -84,10 +114,12 @@ class TumblingWindowsTest {
                     committed = process.checkpoints();
                     written.addAll(uncommitted);
                     uncommitted.clear();
+                    late.addAll(uncommittedLate);
+                    uncommittedLate.clear();
                 }
             }
         }
-        return new Result(written, new TumblingWindows(RULES, committed).dropped());
+        return new Result(written, late, new TumblingWindows(RULES, committed).dropped());
     }
 
     @Test
@@ -126,6 +158,16 @@ class TumblingWindowsTest {
 
         observeEnds(NOW_MS + 60_130);
         assertThat(windows.nextComplete()).hasValue(NOW_MS + 60_000);
+    }
+
+    @Test
+    void refusesWindowsOfDaysOutsideUtc() {
+        Instant winter = Instant.parse("2026-01-15T00:00:00Z");
+        var days = new WindowRules(86_400_000, 0, 1_000, 0);
+        days.requireDaysOf(ZoneId.of("Etc/UTC"), winter);
+        new WindowRules(3_600_000, 0, 1_000, 0).requireDaysOf(ZoneId.of("Asia/Kolkata"), winter);
+        assertThatThrownBy(() -> days.requireDaysOf(ZoneId.of("Europe/London"), winter))
+                .hasMessageContaining("TZ=UTC");
     }
 
     private void observeEnds(long atMs) {

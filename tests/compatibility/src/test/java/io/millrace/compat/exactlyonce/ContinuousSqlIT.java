@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.IntSummaryStatistics;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs a filter and a count in windows on three brokers, and kills their processes and a broker while records arrive. */
 class ContinuousSqlIT {
+    private static final String LATE = "dlq.count";
     private static final int PARTITIONS = 3;
     private static final int RECORDS_MAX = 30_000;
     private static final long WINDOW_MS = 60_000;
@@ -36,8 +38,8 @@ class ContinuousSqlIT {
     private final List<ForkedCommand.Running> processes = new ArrayList<>();
     private final List<String> expectedCopies = new ArrayList<>();
     private final Map<Long, IntSummaryStatistics> expectedWindows = new TreeMap<>();
+    private final Map<Integer, Long> beyondGrace = new HashMap<>();
     private int produced;
-    private int late;
 
     @Test
     void givesTheResultsOfAnUndisturbedRun(@TempDir Path temporary) {
@@ -90,6 +92,8 @@ class ContinuousSqlIT {
                             .out())
                     .containsPattern("retention.ms\\W+-1");
             awaitProgress();
+            var _ = producer.send(new ProducerRecord<>(input, 0, firstMs, null, "{\"n\":-1}"));
+            awaitMessage(firstCount, "They are in '" + LATE + "'");
             awaitMessage(filter(), "Reading");
             var secondCount = count("1h");
             awaitMessage(secondCount, "Standing by", "Reading");
@@ -105,7 +109,30 @@ class ContinuousSqlIT {
             secondCount.process().destroy();
 
             var lastCount = count("1s"); // only now, so that no pause of the producer closes a window
-            List<String> windows = expectedWindows.entrySet().stream()
+            patiently().untilAsserted(() -> assertThat(read(counts, 1)).isEqualTo(windowsWithout(read(LATE, 1))));
+            patiently()
+                    .untilAsserted(() -> assertThat(
+                                    read(copies, PARTITIONS).stream().sorted().toList())
+                            .isEqualTo(expectedCopies.stream().sorted().toList()));
+            int late = read(LATE, 1).size();
+            var _ = producer.send(new ProducerRecord<>(input, 0, firstMs, null, "{\"n\":1}"));
+            awaitMessage(lastCount, "Late records of this group: " + (late + 1) + '.');
+        }
+
+        /** A record beyond the grace period is either in its window or a dead letter. */
+        private List<String> windowsWithout(List<String> letters) {
+            assertThat(letters).doesNotHaveDuplicates();
+            Map<Long, IntSummaryStatistics> windows = new TreeMap<>();
+            expectedWindows.forEach(
+                    (startMs, numbers) -> windows.computeIfAbsent(startMs, _ -> new IntSummaryStatistics())
+                            .combine(numbers));
+            beyondGrace.forEach((n, startMs) -> {
+                if (!letters.contains("{\"n\":" + n + '}')) {
+                    windows.computeIfAbsent(startMs, _ -> new IntSummaryStatistics())
+                            .accept(n);
+                }
+            });
+            return windows.entrySet().stream()
                     .map(each -> "{\"window_start\":\"%s\",\"window_end\":\"%s\",\"n\":%d,\"total\":%d}"
                             .formatted(
                                     Instant.ofEpochMilli(each.getKey()),
@@ -113,13 +140,6 @@ class ContinuousSqlIT {
                                     each.getValue().getCount(),
                                     each.getValue().getSum()))
                     .toList();
-            patiently().untilAsserted(() -> assertThat(read(counts, 1)).isEqualTo(windows));
-            patiently()
-                    .untilAsserted(() -> assertThat(
-                                    read(copies, PARTITIONS).stream().sorted().toList())
-                            .isEqualTo(expectedCopies.stream().sorted().toList()));
-            var _ = producer.send(new ProducerRecord<>(input, 0, firstMs, null, "{\"n\":1}"));
-            awaitMessage(lastCount, "Late records of this group: " + (late + 1) + '.');
         }
 
         private ForkedCommand.Running filter() {
@@ -171,7 +191,7 @@ class ContinuousSqlIT {
                     expectedCopies.add(value);
                 }
                 if (isLate) {
-                    late++;
+                    beyondGrace.put(n, timeMs - timeMs % WINDOW_MS);
                 } else {
                     expectedWindows
                             .computeIfAbsent(timeMs - timeMs % WINDOW_MS, _ -> new IntSummaryStatistics())

@@ -180,7 +180,14 @@ public abstract class RegistryConverter implements Converter {
             try {
                 PayloadWriter writer =
                         type == SchemaType.PROTOBUF ? continuing(target.subject(), writing.writer()) : writing.writer();
-                known = new Registered(register(target.subject(), writer.source()), writer);
+                int id = register(target.subject(), writer.source());
+                // A new version inherits the rules of the latest one.
+                registry.schema(new SchemaId.Numeric(id))
+                        .orElse(writer.source())
+                        .requireNoWriteRules();
+                known = new Registered(id, writer);
+            } catch (SchemaMismatchException e) {
+                throw new ConnectException("Cannot write to " + topic + ". " + e.getMessage(), e);
             } catch (IOException e) {
                 throw registryFailure("the schema for subject '" + target.subject() + "'", e);
             }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaType;
@@ -67,6 +68,15 @@ class RegistryConverterTest {
 
         assertThat(registry.subjects("", false))
                 .containsExactly("orders-key", "orders-shop.Order", "orders-value", "shop.Order");
+    }
+
+    @Test
+    void writesNoRecordThatARuleOfItsSubjectHasToEncrypt() throws IOException {
+        String body = "{'schema':'\\'int\\'','ruleSet':{'domainRules':[{'name':'pii','mode':'WRITEREAD'}]}}";
+        var _ = server.send(new RegistryRequest("POST", "/subjects/t-value/versions", body.replace('\'', '"')));
+
+        assertThatThrownBy(() -> converter().fromConnectData("t", Schema.INT64_SCHEMA, 1L))
+                .hasMessageContaining("[pii], which Millrace cannot run");
     }
 
     @Test
@@ -228,7 +238,7 @@ class RegistryConverterTest {
                             + ' '
                             + exchange.getRequestHeaders().getFirst("Authorization"));
                     exchange.sendResponseHeaders(200, 0);
-                    exchange.getResponseBody().write(Utils.utf8("{\"id\":77}"));
+                    exchange.getResponseBody().write(Utils.utf8("{\"id\":77,\"schema\":\"\\\"int\\\"\"}"));
                     exchange.close();
                 });
         other.start();
@@ -245,7 +255,7 @@ class RegistryConverterTest {
         } finally {
             other.stop(0);
         }
-        assertThat(requests).containsExactly("/subjects/t-value/versions Basic YTpi");
+        assertThat(requests).containsExactly("/subjects/t-value/versions Basic YTpi", "/schemas/ids/77 Basic YTpi");
         assertThat(registry.subjects("", false)).isEmpty();
     }
 }

@@ -114,7 +114,7 @@ class PlanPropertiesTest {
 
             Plan first = cluster.plan(file, prune);
             // The odd names test the quoting, and are refused as new ones. The plan still lists their changes.
-            assertThat(first.problems()).as(description).allMatch(text -> text.contains("invisible character"));
+            assertThat(first.problems()).as(description).allMatch(PlanPropertiesTest::refusesOddName);
             first.changes().forEach(change -> seen.add(change.request().getClass()));
             assertThat(first.changes())
                     .as(description)
@@ -123,7 +123,7 @@ class PlanPropertiesTest {
             int done = random.nextInt(first.changes().size() + 1);
             first.changes().subList(0, done).forEach(cluster::make);
             Plan rest = cluster.plan(file, prune);
-            assertThat(rest.problems()).as(description).allMatch(text -> text.contains("invisible character"));
+            assertThat(rest.problems()).as(description).allMatch(PlanPropertiesTest::refusesOddName);
             assertThat(rest.changes().stream().map(Change::request))
                     .as(description)
                     .containsExactlyInAnyOrderElementsOf(first.changes().stream()
@@ -247,5 +247,9 @@ class PlanPropertiesTest {
         var referring =
                 new SchemaSource(SchemaType.AVRO, "[\"null\",\"Id\"]", List.of(new SchemaReference("Id", name, step)));
         all.subjects().put("of " + name, new SubjectSpec(level, List.of(new SchemaVersion(1, referring)), 1));
+    }
+
+    private static boolean refusesOddName(String problem) {
+        return problem.contains("invisible character") || problem.contains("would protect nothing");
     }
 }

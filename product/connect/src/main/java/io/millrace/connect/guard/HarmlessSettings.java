@@ -23,13 +23,14 @@ final class HarmlessSettings {
             file filename dir directory location query sql where condition filter pipeline
             mode sslmode format strategy policy protocol mechanism method algorithm behavior behaviour handling tolerance level precision
             codec compression encoding charset delimiter delim separator locale timezone unit reset acks support boundary action operations
+            evolution ttl symbol scale timestamp engine dialect
             ms millis sec secs seconds minutes hours days timeout interval delay backoff bytes size length count max min limit
             retries attempts rows records threads factor
             """);
 
     private static final Set<String> PARAMETERS = words("""
             user username database databasename db schema currentschema warehouse role authsource replicaset appname applicationname
-            sslmode servertimezone characterencoding w readpreference connecttimeout sockettimeout
+            sslmode stringtype servertimezone characterencoding w readpreference connecttimeout sockettimeout
             """);
 
     /** These keys end with a name that the user has chosen. */

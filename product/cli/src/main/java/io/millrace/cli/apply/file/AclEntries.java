@@ -73,15 +73,11 @@ final class AclEntries {
             throw entry.error(
                     "The ACL needs a resource: topic, group, transactionalId, subject, cluster, or a role's prefix.");
         }
-        List<AclBinding> acls = resources.stream()
+        return resources.stream()
                 .flatMap(resource -> operations.apply(resource).stream()
                         .map(operation -> new AclBinding(
                                 resource, new AccessControlEntry(principal.text(), host, operation, access))))
                 .toList();
-        acls.forEach(acl -> AclPatterns.refusal(acl).ifPresent(reason -> {
-            throw entry.error(reason);
-        }));
-        return acls;
     }
 
     private static void checkRole(

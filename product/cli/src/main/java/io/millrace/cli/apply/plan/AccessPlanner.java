@@ -5,6 +5,7 @@ import io.millrace.cli.quota.QuotaTarget;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.Principals;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -55,10 +56,7 @@ record AccessPlanner(PlanDraft draft) {
                         "",
                         removalByAdding(acl, guarded),
                         new ChangeRequest.AddAcl(acl));
-                Principals.warning(acl.entry().principal())
-                        .filter(_ -> denies(acl))
-                        .ifPresent(text ->
-                                draft.problem(ResourceId.of(acl), "It would not deny what it seems to. " + text));
+                AclPatterns.refusal(acl).ifPresent(text -> draft.problem(ResourceId.of(acl), text));
             }
             if (principals.add(acl.entry().principal())) {
                 Principals.warning(acl.entry().principal(), this::whyInactive)

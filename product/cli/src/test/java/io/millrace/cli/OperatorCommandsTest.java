@@ -73,7 +73,8 @@ class OperatorCommandsTest {
         assertThat(commands.run(
                         "consume orders -e --where value.id==3", "--format", "%t-%p@%o %k\\t%v %V %h %h{h} %%\\n"))
                 .isEqualTo("orders-0@3 k3\t{\"id\":3} 8 h=x x %\n");
-        assertThat(commands.run("consume orders -e --where value.idd==3")).contains("No record matches", "idd");
+        assertThat(commands.run(ExitCode.FAILED, "consume orders -e --where value.idd==3"))
+                .contains("no record has the field value.idd");
         assertThat(commands.run(ExitCode.USAGE, "consume orders --where value.id=3"))
                 .contains("--where");
     }
@@ -115,7 +116,7 @@ class OperatorCommandsTest {
     @Test
     void replaysEachRecordOnceInAGroup() {
         commands.run("topic create again --partitions 1");
-        String replay = "replay orders --into again --group replay --where value.id>2";
+        String replay = "replay orders --into again --group replay --from 3";
 
         assertThat(commands.run(replay + " --dry-run")).contains("sends 2 records");
         assertThat(commands.run(replay)).startsWith("Sent 2 records");

@@ -254,7 +254,7 @@ class SchemaCommandsTest {
 
         assertThat(commands.run("consume foreign -e --decode"))
                 .contains("base64:AAAAA+cCBAO2", "Schema 999 is not in the registry");
-        assertThat(commands.run("consume foreign -e --where value.id==1"))
+        assertThat(commands.run(ExitCode.FAILED, "consume foreign -e --where value.id==1"))
                 .contains("skipped 1 record", "Schema 999 is not in the registry", "--registry URL");
     }
 

@@ -84,12 +84,12 @@ public final class PointOption {
             Collection<TopicPartition> partitions,
             StartPoint to,
             TimeSearch search,
-            OpenTransactions.Listener heldBack) {
+            StableEnds.Listener heldBack) {
         if (!search.readsCommitted()) {
             return ends(consumer, partitions, to, search);
         }
         try (var uncommitted = search.withUncommitted().openConsumer()) {
-            return OpenTransactions.stableEnds(consumer, ends(uncommitted, partitions, to, search), heldBack);
+            return StableEnds.await(consumer, ends(uncommitted, partitions, to, search), heldBack);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.millrace.cli.record;
 
+import io.millrace.cli.print.RecordFormatter;
 import java.io.PrintWriter;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 

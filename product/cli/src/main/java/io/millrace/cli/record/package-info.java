@@ -3,7 +3,7 @@
  *
  * <pre>
  * stdin -> {@link io.millrace.cli.input.InputReader} -> {@link io.millrace.cli.record.RecordParser} -> ProduceRun -> broker
- * broker -> ConsumeLoop -> {@link io.millrace.cli.record.RecordFormatter} -> stdout
+ * broker -> ConsumeLoop -> {@link io.millrace.cli.print.RecordFormatter} -> stdout
  * </pre>
  */
 @NullMarked

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.ClientOptions;
+import io.millrace.cli.print.TextFormatter;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -2,6 +2,9 @@ package io.millrace.cli.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.cli.print.JsonFormatter;
+import io.millrace.cli.print.RecordFormatter;
+import io.millrace.cli.print.TextFormatter;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;

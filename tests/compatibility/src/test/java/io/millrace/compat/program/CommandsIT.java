@@ -154,6 +154,7 @@ class CommandsIT {
     void topicPurgeDeletesOnlyOldRecords() {
         var clients = new JavaClients(BROKER.bootstrap());
         String topic = clients.createTopic("purged", 1);
+        run("config", "set", "--topic", topic, "retention.ms=-1").assertSucceeded();
         String address = BROKER.bootstrap();
         ForkedCommand.of(
                         Checkout.root().resolve("millrace").toString(),

@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.cli.print;
 
 import io.millrace.cli.registry.CommandDecoding;
 import io.millrace.formats.registry.RecordPart;
@@ -7,7 +7,7 @@ import java.io.Writer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 
 /** Gives another formatter the text of the decoded key and value. Their sizes stay those of the bytes. */
-record DecodedTextFormatter(RecordFormatter formatter, CommandDecoding decoding) implements RecordFormatter {
+public record DecodedTextFormatter(RecordFormatter formatter, CommandDecoding decoding) implements RecordFormatter {
     @Override
     public void write(ConsumerRecord<byte[], byte[]> consumed, Writer out) throws IOException {
         formatter.write(

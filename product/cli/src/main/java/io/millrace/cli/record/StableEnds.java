@@ -8,13 +8,13 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finds the open transactions at which a reader of committed records has to stop. */
-public final class OpenTransactions {
+public final class StableEnds {
     /** Most transactions end within this time, and the markers of those that have just ended arrive. */
     private static final int WAIT_MS = 2_000;
 
     private static final int CHECK_MS = 50;
 
-    private OpenTransactions() {}
+    private StableEnds() {}
 
     /** Receives a sentence for the user about the records that are held back. */
     @FunctionalInterface
@@ -23,7 +23,7 @@ public final class OpenTransactions {
     }
 
     /** Waits a moment for the transactions before the wanted ends. Returns those ends, or the last stable offsets where they are lower. */
-    static Map<TopicPartition, Long> stableEnds(
+    static Map<TopicPartition, Long> await(
             Consumer<?, ?> committed, Map<TopicPartition, Long> wanted, Listener listener) {
         Map<TopicPartition, Long> held = below(wanted, committed.endOffsets(wanted.keySet()));
         for (int waitedMs = 0; !held.isEmpty() && waitedMs < WAIT_MS; waitedMs += CHECK_MS) {

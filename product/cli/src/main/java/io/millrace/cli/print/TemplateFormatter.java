@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.cli.print;
 
 import io.millrace.cli.command.CliException;
 import io.millrace.formats.ByteText;
@@ -17,11 +17,11 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
 
 /** Formats records with a template such as {@code %k: %v}. Most placeholders are those of kcat. */
-record TemplateFormatter(List<RecordFormatter> parts) implements RecordFormatter {
+public record TemplateFormatter(List<RecordFormatter> parts) implements RecordFormatter {
     private static final Pattern TOKEN = Pattern.compile("%h\\{([^}]*)}|[%\\\\].?|[^%\\\\]+", Pattern.DOTALL);
 
     /** @throws CliException if the template has an unknown placeholder, or none */
-    static TemplateFormatter parse(String template) {
+    public static TemplateFormatter parse(String template) {
         if (!template.contains("%")) {
             throw CliException.usage(
                     "--format takes text, json or a template such as '%k: %v', not '" + template + "'.");
@@ -37,7 +37,7 @@ record TemplateFormatter(List<RecordFormatter> parts) implements RecordFormatter
     }
 
     /** The parts of a record whose content a template prints. */
-    static Set<RecordPart> shownParts(String template) {
+    public static Set<RecordPart> shownParts(String template) {
         return TOKEN.matcher(template)
                 .results()
                 .map(MatchResult::group)

@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.cli.print;
 
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,7 +15,7 @@ import org.apache.kafka.common.errors.TimeoutException;
  * Marks the records of an uncommitted read that are not committed. Kafka's consumer does not tell a record's transaction, so a second
  * consumer reads the same offsets as committed: a stable record that it does not get was aborted.
  */
-final class UncommittedMarks implements AutoCloseable {
+public final class UncommittedMarks implements AutoCloseable {
     private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
 
     private final Consumer<byte[], byte[]> committed;
@@ -25,12 +25,12 @@ final class UncommittedMarks implements AutoCloseable {
     /** The result of one poll: the committed offsets from {@code start} to before {@code end}. */
     private record Window(long start, long end, Set<Long> offsets, String stateOfOthers) {}
 
-    UncommittedMarks(Consumer<byte[], byte[]> committed, long timeoutMs) {
+    public UncommittedMarks(Consumer<byte[], byte[]> committed, long timeoutMs) {
         this.committed = committed;
         this.timeoutMs = timeoutMs;
     }
 
-    RecordFormatter marking(RecordFormatter formatter) {
+    public RecordFormatter marking(RecordFormatter formatter) {
         return (next, out) -> {
             Window window = windowOf(new TopicPartition(next.topic(), next.partition()), next.offset());
             if (window.offsets().contains(next.offset())) {

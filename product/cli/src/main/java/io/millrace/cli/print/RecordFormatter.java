@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.cli.print;
 
 import java.io.IOException;
 import java.io.PrintWriter;

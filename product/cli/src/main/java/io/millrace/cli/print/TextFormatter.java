@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.cli.print;
 
 import io.millrace.formats.ByteText;
 import java.io.IOException;

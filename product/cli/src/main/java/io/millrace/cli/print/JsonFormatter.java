@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.cli.print;
 
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.registry.CommandDecoding;
@@ -9,7 +9,7 @@ import java.io.Writer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
-/** Formats records as JSON, one object per line. {@link JsonRecordParser} reads the same format. */
+/** Formats records as JSON, one object per line. {@code produce --format json} reads the same format. */
 public final class JsonFormatter implements RecordFormatter {
     private final @Nullable CommandDecoding decoding;
 
@@ -18,7 +18,7 @@ public final class JsonFormatter implements RecordFormatter {
     }
 
     /** @param decoding makes JSON values of the parts that it decodes; null for none */
-    JsonFormatter(@Nullable CommandDecoding decoding) {
+    public JsonFormatter(@Nullable CommandDecoding decoding) {
         this.decoding = decoding;
     }
 

@@ -126,7 +126,9 @@ final class QueryRun {
                 write(sources, options.output.file);
             }
         } finally {
-            topics.warnings(WarningKind.values()).stream().limit(WARNINGS_MAX).forEach(this::warn);
+            topics.warnings(WarningKind.SKIPPED_RECORDS, WarningKind.UNEXPECTED_TYPE).stream()
+                    .limit(WARNINGS_MAX)
+                    .forEach(this::warn);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 
@@ -96,6 +97,23 @@ public interface LogStore extends AutoCloseable {
 
     /** Lets tiered logs evict only what a guard confirms. */
     default void guardEvictions(Tiering.EvictionGuard guard) {}
+
+    /**
+     * Names the records that {@code retention.ms} must not delete yet, because a reader still needs them. It does not affect {@code
+     * retention.bytes}. Safe for any thread; never blocks.
+     */
+    @FunctionalInterface
+    interface RetentionHold {
+        /** Held records stay at most this much longer, so that an abandoned reader cannot keep them for ever. */
+        long EXTRA_MS = TimeUnit.DAYS.toMillis(30);
+
+        long NOTHING = Long.MAX_VALUE;
+
+        RetentionHold NONE = _ -> CompletableFuture.completedFuture(NOTHING);
+
+        /** Completes with the first held offset or {@link #NOTHING}: at once, or on a thread that may block. Never fails. */
+        CompletableFuture<Long> heldFrom(TopicIdPartition partition);
+    }
 
     /** Lets {@code retention.ms} spare the records of a hold, while a tenth of their volume is free. */
     default void holdRetention(RetentionHold hold) {}

@@ -10,7 +10,6 @@
  *   ShareStateWriter   writes what is finished, before acknowledgements are confirmed
  * {@link io.millrace.broker.share.ShareStateClient}   sends the state to its coordinator, which may be another broker
  * {@link io.millrace.broker.share.ShareSessions}      the members that fetch from this broker
- * {@link io.millrace.broker.share.UnfinishedJobs}     keeps retention from deleting the jobs of queues
  * </pre>
  *
  * <p>The decisions are in {@code coordinator.share.delivery}. All work runs in the blocking pool, as it may read old

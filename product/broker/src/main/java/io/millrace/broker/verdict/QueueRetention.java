@@ -5,7 +5,7 @@ import io.millrace.broker.share.ShareGroupSettings;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.broker.verdict.Diagnosis.Mention;
 import io.millrace.metadata.config.keys.GroupConfigs;
-import io.millrace.storage.RetentionHold;
+import io.millrace.storage.LogStore.RetentionHold;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.remote.upload.UploadStatus.Failure;
 import io.millrace.remote.upload.UploadStatus.PartitionStatus;
-import io.millrace.storage.RetentionHold;
+import io.millrace.storage.LogStore.RetentionHold;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;

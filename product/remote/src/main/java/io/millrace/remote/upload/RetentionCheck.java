@@ -2,7 +2,7 @@ package io.millrace.remote.upload;
 
 import com.google.common.math.LongMath;
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.RetentionHold;
+import io.millrace.storage.LogStore.RetentionHold;
 
 /** Applies {@code retention.ms} and {@code retention.bytes} to the segments of a log, the oldest first, as Kafka does. Single use. */
 final class RetentionCheck {

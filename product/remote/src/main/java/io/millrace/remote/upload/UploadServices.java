@@ -8,7 +8,7 @@ import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.metadata.MetadataCommand.RemoteSweep;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.remote.RemoteSettings;
-import io.millrace.storage.RetentionHold;
+import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.system.CheckSchedule;
 import java.util.Collections;
 import java.util.List;

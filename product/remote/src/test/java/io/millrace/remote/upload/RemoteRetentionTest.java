@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.storage.LocalSegment;
-import io.millrace.storage.RetentionHold;
+import io.millrace.storage.LogStore.RetentionHold;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.millrace.storage.retention;
 
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.RetentionHold;
+import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;

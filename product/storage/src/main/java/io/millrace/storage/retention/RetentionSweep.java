@@ -2,8 +2,8 @@ package io.millrace.storage.retention;
 
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.storage.LogStoreConfig;
-import io.millrace.storage.RetentionHold;
 import io.millrace.storage.Tiering;
 import io.millrace.storage.Tiering.EvictionGuard;
 import io.millrace.storage.directory.LogDirectory;

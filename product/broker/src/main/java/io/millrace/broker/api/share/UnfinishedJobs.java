@@ -1,13 +1,14 @@
-package io.millrace.broker.share;
+package io.millrace.broker.api.share;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
 import com.google.common.collect.Lists;
+import io.millrace.broker.share.AssignmentCheck;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.protocol.BrokerRequests;
-import io.millrace.storage.RetentionHold;
+import io.millrace.storage.LogStore.RetentionHold;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -110,10 +110,13 @@ final class FieldSpellings {
                             DIGIT.matchesAnyOf(name) ? NUMBERED.matcher(name).replaceFirst("") : name;
                     String mask = masks.getOrDefault(letters(name), masks.get(letters(base)));
                     if (mask != null) {
+                        boolean differsInCase = base.equalsIgnoreCase(mask) && !base.equals(mask);
                         throw new QueryException(
                                 QueryException.Kind.BAD_VALUE,
-                                "The query masks or changes '" + mask + "', but the field '" + SchemaJson.excerpt(name)
-                                        + "' would stay as it is. Name that field too, or select only the fields that may be copied",
+                                "The query masks or changes '" + mask + "', but the field '"
+                                        + SchemaJson.excerpt(differsInCase ? base : name)
+                                        + "' would stay as it is. Select only the fields that may be copied"
+                                        + (differsInCase ? "" : ", or name that field too"),
                                 null);
                     }
                 }

@@ -414,6 +414,7 @@ class EvaluatorsTest {
         assertThat(sent).isNotEmpty().noneMatch(row -> row.contains("@"));
         assertThatThrownBy(() -> evaluator(query.text()).run(records, this::send, letters::add))
                 .hasMessageContaining("would stay as it is")
+                .hasMessageNotContaining("Email_1")
                 .hasMessageNotContaining("a@b");
     }
 

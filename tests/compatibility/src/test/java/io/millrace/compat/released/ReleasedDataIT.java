@@ -245,7 +245,7 @@ class ReleasedDataIT {
                         .isEqualTo(expected());
                 assertThat(millrace(observer, "cluster", "status")).contains("Broker 2 is in maintenance");
                 assertThat(millrace(observer, "topic", "describe", "orders")).contains("Pinned partitions: 0-2");
-                var _ = millrace(observer, "topic", "undelete", "drafts");
+                var _ = millrace(observer, "topic", "undelete", "drafts", "--retention-ms=-1");
                 assertThat(millrace(observer, "consume", "drafts", "--until-end")
                                 .lines())
                         .containsExactly("first", "second");

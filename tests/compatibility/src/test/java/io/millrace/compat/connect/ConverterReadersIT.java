@@ -70,7 +70,7 @@ final class ConverterReadersIT {
                 """);
     }
 
-    /** JSON Schema has dates and timestamps as integers. A product of doubles would not be exact. */
+    /** JSON Schema has dates and timestamps as integers. A product of doubles would not be exact. Avro's added column has a default. */
     @ParameterizedTest
     @EnumSource
     void sqlComputesWithDecimalsDatesNullsAndAnAddedColumn(Format format) {
@@ -81,10 +81,10 @@ final class ConverterReadersIT {
                 + ", value.note, value.size, value.tax::TEXT AS tax FROM " + format.topic() + " ORDER BY 1";
         var rows = BROKER.broker().millrace("sql", query, "--json");
         assertThat(rows.assertSucceeded().out()).isEqualTo("""
-                {"id":1,"triple":"-3703.68","next":"1970-01-01","ms":1709209800123,"note":"Zoë","size":7,"tax":null}
-                {"id":2,"triple":null,"next":null,"ms":null,"note":null,"size":3,"tax":null}
+                {"id":1,"triple":"-3703.68","next":"1970-01-01","ms":1709209800123,"note":"Zoë","size":7,"tax":%1$s}
+                {"id":2,"triple":null,"next":null,"ms":null,"note":null,"size":3,"tax":%1$s}
                 {"id":3,"triple":"0.30","next":"2024-03-01","ms":-1,"note":"","size":0,"tax":"0.07"}
-                """);
+                """.formatted(format == Format.AVRO ? "\"0.19\"" : "null"));
     }
 
     /** The lines are those of Avro, JSON Schema and Protobuf. The library leaves out absent fields of Protobuf. */

@@ -170,6 +170,22 @@ class ContinuousSqlTest {
     }
 
     @Test
+    void leavesOutRecordsBeforeItsFirstTimeAlsoAfterARestart() {
+        commands.run("topic create unsorted");
+        Pipeline recent = pipeline("SELECT valueText AS v FROM unsorted", "unsorted", "recent", 0);
+        send("unsorted", 0, firstMs + 1, "a");
+        send("unsorted", 0, firstMs, "old");
+        RunningQuery query = run(recent, firstMs + 1);
+        awaitValues("recent", List.of("{\"v\":\"a\"}"));
+        query.close();
+
+        send("unsorted", 0, firstMs, "older");
+        send("unsorted", 0, firstMs + 2, "b");
+        run(recent, firstMs + 9);
+        awaitValues("recent", List.of("{\"v\":\"a\"}", "{\"v\":\"b\"}"));
+    }
+
+    @Test
     void writesLateAndFailingRecordsOnceAsDeadLetters() {
         commands.run("topic create amounts");
         send("amounts", 0, firstMs, "{\"n\":\"1\"}", "{\"n\":\"x\"}", "{\"n", "{\"n\":\"2\"}");
@@ -324,7 +340,11 @@ class ContinuousSqlTest {
     }
 
     private RunningQuery run(Pipeline pipeline) {
-        running.add(new RunningQuery(InProcessCommands.address(broker), pipeline, files));
+        return run(pipeline, 0);
+    }
+
+    private RunningQuery run(Pipeline pipeline, long fromMs) {
+        running.add(new RunningQuery(InProcessCommands.address(broker), pipeline, files, fromMs));
         return running.getLast();
     }
 

@@ -21,7 +21,7 @@ final class RunningQuery implements AutoCloseable {
     private final ContinuousQuery query;
     private final CompletableFuture<Void> ended;
 
-    RunningQuery(String bootstrap, Pipeline pipeline, Path temporary) {
+    RunningQuery(String bootstrap, Pipeline pipeline, Path temporary, long fromMs) {
         Map<String, Object> properties = Map.of(
                 "bootstrap.servers", bootstrap,
                 "heartbeat.interval.ms", 200,
@@ -50,7 +50,7 @@ final class RunningQuery implements AutoCloseable {
                     try (engine;
                             admin;
                             clients) {
-                        query.run(0);
+                        query.run(fromMs);
                     }
                 },
                 task -> Thread.ofPlatform().daemon().start(task));

@@ -1,5 +1,7 @@
 package io.millrace.sql;
 
+import io.millrace.sql.spill.SpillDirectory;
+import io.millrace.sql.syntax.SqlText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,6 +2,7 @@ package io.millrace.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.sql.syntax.SqlText;
 import java.io.File;
 import java.util.List;
 import java.util.Locale;

@@ -3,6 +3,7 @@ package io.millrace.sql;
 import com.google.common.base.Splitter;
 import com.google.common.base.Strings;
 import io.millrace.sql.syntax.Signatures;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.ArrayList;
 import java.util.List;

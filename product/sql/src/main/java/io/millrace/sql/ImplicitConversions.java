@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.google.common.base.Suppliers;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.SyntaxNodes;
 import java.math.BigDecimal;
 import java.util.ArrayList;

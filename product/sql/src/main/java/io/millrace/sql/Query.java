@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.millrace.formats.schema.JsonProblems;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.List;
 import java.util.Objects;

@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import io.millrace.sql.syntax.SqlText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BinaryOperator;

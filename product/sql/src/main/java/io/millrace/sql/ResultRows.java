@@ -1,5 +1,6 @@
 package io.millrace.sql;
 
+import io.millrace.sql.syntax.SqlText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

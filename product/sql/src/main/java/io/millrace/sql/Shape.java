@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.io.JsonStringEncoder;
 import io.millrace.formats.schema.DeclaredType;
 import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.FieldRoles.Role;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.text.ComparedField;
 import io.millrace.sql.text.TextContents;
 import java.util.ArrayList;

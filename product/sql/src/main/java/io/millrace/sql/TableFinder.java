@@ -4,6 +4,7 @@ import static io.millrace.sql.syntax.SyntaxNodes.lower;
 import static io.millrace.sql.syntax.SyntaxNodes.texts;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.sql.syntax.SqlText;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -6,6 +6,7 @@ import io.millrace.formats.RecordDecoding;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.sql.syntax.Comparisons;
 import io.millrace.sql.syntax.FieldRoles;
+import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.TextLookup;
 import io.millrace.sql.text.ComparedField;
 import io.millrace.sql.text.LookupTexts;

@@ -14,6 +14,7 @@ import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.sql.syntax.SqlText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

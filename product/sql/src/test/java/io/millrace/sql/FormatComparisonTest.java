@@ -13,6 +13,7 @@ import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.formats.registry.SchemaCache;
 import io.millrace.formats.registry.SchemaId;
 import io.millrace.formats.schema.ParsedSchema;
+import io.millrace.sql.syntax.SqlText;
 import java.math.BigDecimal;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,6 +3,7 @@ package io.millrace.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.sql.syntax.SqlText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.millrace.cli.input.CsvNumber;
 import io.millrace.formats.schema.AmbiguousValueException;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.TimeValues;
-import io.millrace.sql.SqlText;
+import io.millrace.sql.syntax.SqlText;
 import java.math.BigDecimal;
 import java.time.DateTimeException;
 import java.time.LocalDateTime;

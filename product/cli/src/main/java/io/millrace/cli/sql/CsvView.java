@@ -9,7 +9,7 @@ import io.millrace.metadata.config.TextInput;
 import io.millrace.sql.CsvReference;
 import io.millrace.sql.Engine;
 import io.millrace.sql.QueryException;
-import io.millrace.sql.SqlText;
+import io.millrace.sql.syntax.SqlText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.connect.converter.value.ConnectValues;
+import io.millrace.connect.converter.value.SchemaAttributes;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;

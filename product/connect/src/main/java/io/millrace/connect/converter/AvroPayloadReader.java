@@ -3,6 +3,8 @@ package io.millrace.connect.converter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.google.common.base.Utf8;
+import io.millrace.connect.converter.value.ConnectValues;
+import io.millrace.connect.converter.value.SchemaAttributes;
 import io.millrace.formats.registry.FramedBytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.millrace.connect.converter;
 
+import io.millrace.connect.converter.value.ConnectValues;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaType;
 import java.io.ByteArrayOutputStream;

@@ -1,5 +1,6 @@
 package io.millrace.connect.converter;
 
+import io.millrace.connect.converter.value.AllowedLosses;
 import io.millrace.formats.registry.HttpRegistryTransport;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,6 +2,7 @@ package io.millrace.connect.converter;
 
 import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.millrace.connect.converter.value.SchemaAttributes;
 import io.millrace.formats.protobuf.ProtobufSchema;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.TextNode;
+import io.millrace.connect.converter.value.AllowedLosses;
+import io.millrace.connect.converter.value.ConnectValues;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaLimits;

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.DecimalNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.connect.converter.value.ConnectValues;
+import io.millrace.connect.converter.value.SchemaAttributes;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;

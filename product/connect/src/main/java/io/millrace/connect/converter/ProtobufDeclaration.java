@@ -2,6 +2,7 @@ package io.millrace.connect.converter;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.TextFormat;
+import io.millrace.connect.converter.value.SchemaAttributes;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -3,6 +3,8 @@ package io.millrace.connect.converter;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.connect.converter.value.ConnectValues;
+import io.millrace.connect.converter.value.SchemaAttributes;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -5,6 +5,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 import com.google.protobuf.Message;
+import io.millrace.connect.converter.value.ConnectValues;
 import io.millrace.formats.protobuf.ProtobufSchema;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.InvalidSchemaException;

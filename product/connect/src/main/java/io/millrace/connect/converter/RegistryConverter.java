@@ -3,6 +3,7 @@ package io.millrace.connect.converter;
 import com.google.common.base.Throwables;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.millrace.connect.converter.value.ConnectValues;
 import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.registry.HttpRegistryTransport;

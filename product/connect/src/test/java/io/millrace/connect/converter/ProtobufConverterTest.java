@@ -12,6 +12,7 @@ import com.google.protobuf.ListValue;
 import com.google.protobuf.NullValue;
 import com.google.protobuf.Value;
 import io.millrace.connect.converter.RandomConnectData.Feature;
+import io.millrace.connect.converter.value.AllowedLosses;
 import io.millrace.formats.parser.SchemaParser;
 import io.millrace.formats.protobuf.ProtobufSchema;
 import io.millrace.formats.registry.FramedBytes;

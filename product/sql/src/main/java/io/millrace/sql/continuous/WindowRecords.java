@@ -3,6 +3,7 @@ package io.millrace.sql.continuous;
 import com.google.common.collect.Iterators;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
+import io.millrace.sql.spill.SpillFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

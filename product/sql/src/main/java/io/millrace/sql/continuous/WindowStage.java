@@ -1,6 +1,7 @@
 package io.millrace.sql.continuous;
 
 import io.millrace.sql.QueryException;
+import io.millrace.sql.spill.SpillFiles;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -7,6 +7,7 @@ import io.millrace.formats.RecordDecoding;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.RecordSource;
+import io.millrace.sql.spill.SpillFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

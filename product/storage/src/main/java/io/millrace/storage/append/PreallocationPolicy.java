@@ -1,8 +1,8 @@
 package io.millrace.storage.append;
 
 import io.millrace.storage.LogConfig;
-import io.millrace.storage.SegmentLimits;
 import io.millrace.storage.journal.JournalFile;
+import io.millrace.storage.segment.SegmentLimits;
 
 /** Decides when the file of a log is extended, and how far. Used by the thread that holds the log's writer role. */
 final class PreallocationPolicy {

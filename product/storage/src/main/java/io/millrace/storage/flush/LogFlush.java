@@ -2,12 +2,12 @@ package io.millrace.storage.flush;
 
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogPosition;
-import io.millrace.storage.SegmentLimits;
 import io.millrace.storage.disk.Disk;
 import io.millrace.storage.disk.PatientDisk;
 import io.millrace.storage.journal.JournalEntry;
 import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.PartitionMetadata;
+import io.millrace.storage.segment.SegmentLimits;
 import io.millrace.storage.segment.SegmentWriter;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,4 +1,4 @@
-package io.millrace.connect.converter;
+package io.millrace.connect.converter.value;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -7,22 +7,22 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
 /** Stores the name, version, documentation and parameters of Connect's schemas, under the keys that Confluent's converters use for Avro. */
-final class SchemaAttributes {
-    static final String NAME = "connect.name";
-    static final String DOC = "connect.doc";
-    static final String VERSION = "connect.version";
-    static final String PARAMETERS = "connect.parameters";
-    static final String DEFAULT = "connect.default";
+public final class SchemaAttributes {
+    public static final String NAME = "connect.name";
+    public static final String DOC = "connect.doc";
+    public static final String VERSION = "connect.version";
+    public static final String PARAMETERS = "connect.parameters";
+    public static final String DEFAULT = "connect.default";
 
     /** Names Connect's type where the format has none of its own. */
-    static final String TYPE = "connect.type";
+    public static final String TYPE = "connect.type";
 
     /** The name of a field if the format does not allow it. */
-    static final String FIELD_NAME = "connect.field.name";
+    public static final String FIELD_NAME = "connect.field.name";
 
     private SchemaAttributes() {}
 
-    static ObjectNode of(Schema schema) {
+    public static ObjectNode of(Schema schema) {
         ObjectNode attributes = JsonNodeFactory.instance.objectNode();
         if (schema.doc() != null) {
             attributes.put(DOC, schema.doc());
@@ -41,7 +41,7 @@ final class SchemaAttributes {
     }
 
     /** Leaves the attributes that the builder has already. */
-    static Schema build(SchemaBuilder builder, JsonNode attributes, boolean isOptional) {
+    public static Schema build(SchemaBuilder builder, JsonNode attributes, boolean isOptional) {
         if (builder.name() == null && attributes.hasNonNull(NAME)) {
             builder.name(attributes.path(NAME).asText());
         }
@@ -56,7 +56,7 @@ final class SchemaAttributes {
     }
 
     /** The type of a 32-bit integer of a format. */
-    static Schema.Type smallInteger(JsonNode attributes) {
+    public static Schema.Type smallInteger(JsonNode attributes) {
         return switch (attributes.path(TYPE).asText()) {
             case "int8" -> Schema.Type.INT8;
             case "int16" -> Schema.Type.INT16;

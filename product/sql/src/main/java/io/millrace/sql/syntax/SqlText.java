@@ -1,4 +1,4 @@
-package io.millrace.sql;
+package io.millrace.sql.syntax;
 
 /** Quotes names and text for SQL. */
 public final class SqlText {

@@ -1,4 +1,4 @@
-package io.millrace.sql.continuous;
+package io.millrace.sql.spill;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -14,23 +14,23 @@ import org.jspecify.annotations.Nullable;
  * The temporary files that the open windows share, since a backlog can open more windows than a process may have files. A file is closed with its last
  * chunk. It has no name, so it also vanishes after a kill.
  */
-final class SpillFiles {
+public final class SpillFiles {
     private static final long FILE_BYTES = 256 << 20;
 
     private final Path directory;
     private final Map<FileChannel, Integer> chunks = new HashMap<>();
     private @Nullable FileChannel newest;
 
-    SpillFiles(Path directory) {
+    public SpillFiles(Path directory) {
         this.directory = directory;
     }
 
-    Path directory() {
+    public Path directory() {
         return directory;
     }
 
     /** Returns the file to which the caller appends one chunk. */
-    FileChannel acquire() throws IOException {
+    public FileChannel acquire() throws IOException {
         FileChannel file = newest;
         if (file == null || !file.isOpen() || file.position() >= FILE_BYTES) {
             file = FileChannel.open(
@@ -44,7 +44,7 @@ final class SpillFiles {
         return file;
     }
 
-    void release(FileChannel file) {
+    public void release(FileChannel file) {
         if (chunks.computeIfPresent(file, (_, count) -> count == 1 ? null : count - 1) == null) {
             Utils.closeQuietly(file, "file of windows");
         }

@@ -1,5 +1,6 @@
-package io.millrace.storage;
+package io.millrace.storage.segment;
 
+import io.millrace.storage.LogConfig;
 import java.util.concurrent.TimeUnit;
 
 /**

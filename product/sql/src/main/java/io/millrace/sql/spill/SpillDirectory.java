@@ -1,4 +1,4 @@
-package io.millrace.sql;
+package io.millrace.sql.spill;
 
 import com.google.common.io.MoreFiles;
 import com.google.common.io.RecursiveDeleteOption;
@@ -11,14 +11,14 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** A private directory for data that exceeds the memory limit. A lock shows that it is in use, so that the next command can delete that of a killed one. */
-final class SpillDirectory implements AutoCloseable {
+public final class SpillDirectory implements AutoCloseable {
     private static final String PREFIX = "millrace-sql-";
     private static final String LOCK = "spill.lock";
 
     private final Path path;
     private final FileChannel lock;
 
-    SpillDirectory(Path parent) throws IOException {
+    public SpillDirectory(Path parent) throws IOException {
         String ownPrefix = PREFIX + ProcessHandle.current().pid() + '-';
         path = Files.createTempDirectory(parent, ownPrefix);
         Path unlocked = path.resolve(LOCK + ".new");
@@ -34,7 +34,7 @@ final class SpillDirectory implements AutoCloseable {
         }
     }
 
-    Path path() {
+    public Path path() {
         return path;
     }
 

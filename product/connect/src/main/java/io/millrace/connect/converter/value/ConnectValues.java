@@ -1,4 +1,4 @@
-package io.millrace.connect.converter;
+package io.millrace.connect.converter.value;
 
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -21,23 +21,23 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of Connect's data that hold for all formats: nulls, defaults and logical types. */
-final class ConnectValues {
+public final class ConnectValues {
     /** A short text such as 1e999999999 would otherwise become a huge number. */
     private static final int SCALE_CHANGE_MAX = 1_000;
 
     private ConnectValues() {}
 
-    interface FieldAction {
+    public interface FieldAction {
         void accept(Field field, @Nullable Object value) throws IOException;
     }
 
-    interface FieldSource<E extends Exception> {
+    public interface FieldSource<E extends Exception> {
         @Nullable
         Object read(Field field) throws E;
     }
 
     /** Reads the fields in their order, and adds the name of the field to a failure. */
-    static <E extends Exception> Struct struct(Schema schema, FieldSource<E> source) throws E {
+    public static <E extends Exception> Struct struct(Schema schema, FieldSource<E> source) throws E {
         List<@Nullable Object> values = new ArrayList<>(schema.fields().size());
         for (Field field : schema.fields()) {
             try {
@@ -50,7 +50,7 @@ final class ConnectValues {
     }
 
     /** The schema of a value that has none. */
-    static Schema schemaOf(Object value) {
+    public static Schema schemaOf(Object value) {
         if (value instanceof Struct struct) {
             return struct.schema();
         }
@@ -63,7 +63,7 @@ final class ConnectValues {
     }
 
     /** Passes null as it is, and adds the name of the field to a failure. */
-    static void forEachField(Schema schema, Object struct, FieldAction action) throws IOException {
+    public static void forEachField(Schema schema, Object struct, FieldAction action) throws IOException {
         for (Field field : schema.fields()) {
             try {
                 action.accept(field, ((Struct) struct).getWithoutDefault(field.name()));
@@ -73,12 +73,12 @@ final class ConnectValues {
         }
     }
 
-    static DataException inField(String name, RuntimeException cause) {
+    public static DataException inField(String name, RuntimeException cause) {
         return new DataException("field '" + name + "': " + cause.getMessage(), cause);
     }
 
     /** Replaces null with the default only where the schema does not allow null. */
-    static @Nullable Object orDefault(Schema schema, @Nullable Object value) {
+    public static @Nullable Object orDefault(Schema schema, @Nullable Object value) {
         if (value != null || schema.isOptional()) {
             return value;
         }
@@ -89,17 +89,17 @@ final class ConnectValues {
     }
 
     /** The maps of Avro and JSON have only strings as keys. Other maps become arrays of entries. */
-    static boolean hasStringKeys(Schema map) {
+    public static boolean hasStringKeys(Schema map) {
         return map.keySchema().type() == Schema.Type.STRING && !map.keySchema().isOptional();
     }
 
     /** The name of the schema, or empty. */
-    static String name(Schema schema) {
+    public static String name(Schema schema) {
         return Objects.toString(schema.name(), "");
     }
 
     /** Turns decimals into byte arrays, dates and times into numbers, and buffers into byte arrays. */
-    static Object toPhysical(Schema schema, Object value) {
+    public static Object toPhysical(Schema schema, Object value) {
         return switch (name(schema)) {
             case Decimal.LOGICAL_NAME -> Decimal.fromLogical(schema, (BigDecimal) value);
             case Date.LOGICAL_NAME -> Date.fromLogical(schema, (java.util.Date) value);
@@ -109,7 +109,7 @@ final class ConnectValues {
         };
     }
 
-    static Object toLogical(Schema schema, Object value) {
+    public static Object toLogical(Schema schema, Object value) {
         String name = name(schema);
         return switch (value) {
             case byte[] bytes
@@ -123,7 +123,7 @@ final class ConnectValues {
     }
 
     /** Gives a decimal the scale of its schema, without rounding. */
-    static BigDecimal scaled(Schema schema, BigDecimal number) {
+    public static BigDecimal scaled(Schema schema, BigDecimal number) {
         int scale = Decimal.toLogical(schema, new byte[1]).scale();
         if (Math.abs((long) scale - number.scale()) > SCALE_CHANGE_MAX
                 || (number.signum() != 0 && number.stripTrailingZeros().scale() > scale)) {
@@ -133,7 +133,7 @@ final class ConnectValues {
     }
 
     /** Narrows a number to the class that Connect requires for an integer type. */
-    static Object integer(Schema.Type type, long number) {
+    public static Object integer(Schema.Type type, long number) {
         Number narrowed = switch (type) {
             case INT8 -> Byte.valueOf((byte) number);
             case INT16 -> Short.valueOf((short) number);
@@ -147,7 +147,7 @@ final class ConnectValues {
     }
 
     /** Connect cannot validate a struct against a schema that has a struct in its default. */
-    static boolean canHaveDefault(Schema schema) {
+    public static boolean canHaveDefault(Schema schema) {
         return switch (schema.type()) {
             case STRUCT -> false;
             case ARRAY -> canHaveDefault(schema.valueSchema());
@@ -157,11 +157,11 @@ final class ConnectValues {
     }
 
     /** Requires {@link #canHaveDefault}. */
-    static Schema withDefault(Schema schema, @Nullable Object value) {
+    public static Schema withDefault(Schema schema, @Nullable Object value) {
         return copy(schema, value, schema.version());
     }
 
-    static Schema withVersion(Schema schema, int version) {
+    public static Schema withVersion(Schema schema, int version) {
         return copy(schema, schema.defaultValue(), version);
     }
 
@@ -181,7 +181,7 @@ final class ConnectValues {
     }
 
     /** Whether a schema has a default that JSON can express. It has no NaN or infinity. */
-    static boolean hasJsonDefault(Schema schema) {
+    public static boolean hasJsonDefault(Schema schema) {
         return switch (schema.defaultValue()) {
             case null -> false;
             case Float number -> Float.isFinite(number);

@@ -1,4 +1,4 @@
-package io.millrace.connect.converter;
+package io.millrace.connect.converter.value;
 
 import java.util.List;
 import org.apache.kafka.connect.data.Field;

@@ -1,8 +1,11 @@
-package io.millrace.storage;
+package io.millrace.storage.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
+import io.millrace.storage.TestConfigs;
+import io.millrace.storage.Tiering;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

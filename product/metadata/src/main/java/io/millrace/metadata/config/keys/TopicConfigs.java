@@ -102,16 +102,16 @@ public final class TopicConfigs {
                                 + " the data.")
                         .from(DURABILITY),
                 key(TopicConfig.SEGMENT_BYTES_CONFIG, INT, "1073741824", ValidValues.atLeast(SEGMENT_BYTES_MIN))
-                        .doc("Maximum size of a segment file in bytes. Lower it to delete or compact old records"
-                                + " sooner: both work on closed segments. With the default value, segments end at a"
-                                + " quarter of retention.bytes, but not before 1 MB. In a tiered topic that is a quarter"
-                                + " of local.retention.bytes, and 64 MB.")
+                        .doc(
+                                "Maximum size of a segment file in bytes. Lower it to delete or compact old records"
+                                        + " sooner: both work on closed segments. By default, segments end at a"
+                                        + " quarter of retention.bytes (at least 1 MB), or of local.retention.bytes (at least 64 MB).")
                         .from("log.segment.bytes"),
                 key(TopicConfig.SEGMENT_MS_CONFIG, LONG, "604800000", ValidValues.atLeast(1))
                         .doc("Time in milliseconds after which a new segment is started even if the current one is"
                                 + " not full. Lower it to delete old records of a topic with little traffic"
-                                + " sooner. With the default value, segments end after retention.ms, or"
-                                + " local.retention.ms in a tiered topic, but not before an hour.")
+                                + " sooner. By default, segments end after retention.ms or"
+                                + " local.retention.ms, but not before an hour.")
                         .from(new Synonym("log.roll.ms", 1), new Synonym("log.roll.hours", HOUR_MS)),
                 key(TopicConfig.SEGMENT_JITTER_MS_CONFIG, LONG, "0", ValidValues.atLeast(0))
                         .doc("Maximum random reduction of the time after which a new segment is started, in"

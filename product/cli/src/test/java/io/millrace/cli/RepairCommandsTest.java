@@ -2,6 +2,7 @@ package io.millrace.cli;
 
 import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
@@ -138,11 +139,7 @@ class RepairCommandsTest {
             broker.run("topic create orders --partitions 1 --config retention.ms=3600000");
             broker.run("topic create plain --partitions 1");
         }
-        try (var files = Files.list(data.resolve("meta"))) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                Files.copy(file, older.resolve(file.getFileName()));
-            }
-        }
+        copyMetadata(older);
         try (var broker = new LocalCluster(data, Map.of())) {
             broker.run("config set retention.ms=30d --topic orders");
         }
@@ -161,6 +158,41 @@ class RepairCommandsTest {
             commands.forEach(broker::run);
             assertThat(broker.run("config get retention.ms --topic orders")).contains("3600000");
             assertThat(broker.run("config get retention.ms --topic plain")).contains("604800000");
+        }
+    }
+
+    private void copyMetadata(Path older) throws IOException {
+        try (var files = Files.list(data.resolve("meta"))) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                Files.copy(file, older.resolve(file.getFileName()));
+            }
+        }
+    }
+
+    @Test
+    void recoveryNeedsConsentIfItMayUndoARevocation(@TempDir Path older) throws Exception {
+        var settings = Map.of("super.users", "User:ANONYMOUS");
+        String acl = " --user ann --read --topic orders";
+        String recover = "cluster recover --data " + data;
+        try (var broker = new LocalCluster(data, settings)) {
+            broker.run("acl add" + acl);
+        }
+        assertThat(OFFLINE.run(recover + " --execute")).doesNotContain("changes of access");
+        copyMetadata(older);
+        try (var broker = new LocalCluster(data, settings)) {
+            broker.run("acl remove" + acl);
+        }
+        Utils.delete(data.resolve("meta").toFile());
+        Files.move(older, data.resolve("meta"));
+
+        assertThat(OFFLINE.run(recover)).contains("changes of access", "--execute, and with --allow-lost-revocations");
+        assertThat(OFFLINE.onTerminal("y\n", ExitCode.USAGE, recover + " --execute"))
+                .contains("Nothing was changed", "--allow-lost-revocations");
+        assertThatThrownBy(() -> new LocalCluster(data, settings).close()).hasMessageContaining("cluster recover");
+
+        OFFLINE.run(recover + " --execute --allow-lost-revocations");
+        try (var broker = new LocalCluster(data, settings)) {
+            assertThat(broker.run("acl list")).contains("ann");
         }
     }
 }

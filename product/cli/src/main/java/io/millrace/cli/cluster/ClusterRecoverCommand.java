@@ -20,6 +20,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code millrace cluster recover}. */
 @Command(
@@ -42,7 +43,9 @@ import picocli.CommandLine.Mixin;
 
             A single broker whose metadata is damaged, missing or an older copy continues
             with what is intact. It keeps all logs; see 'millrace topic adopt'. If changes
-            are lost, it turns retention off, and prints the commands that turn it on again.\
+            are lost, it turns retention off, and prints the commands that turn it on again.
+
+            A cluster with users or ACLs needs --allow-lost-revocations.\
             """,
         footer = """
             Examples:
@@ -50,6 +53,14 @@ import picocli.CommandLine.Mixin;
               millrace cluster recover --data /srv/millrace --yes\
             """)
 final class ClusterRecoverCommand extends DataDirectoryCommand {
+    private static final String ALLOW_LOST_REVOCATIONS = "--allow-lost-revocations";
+
+    @Option(
+            names = ALLOW_LOST_REVOCATIONS,
+            description =
+                    "Accept that removed ACLs, users and passwords may become valid again, and that denials may be lost.")
+    boolean allowsLostRevocations;
+
     @Mixin
     Confirmation.WithExecute confirmation = new Confirmation.WithExecute();
 
@@ -60,6 +71,9 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
             UpgradableMetadataLog.repairIdentityFiles(metaDirectory());
             if (StandaloneRecovery.appliesTo(metaDirectory())) {
                 StandaloneRecovery preview = StandaloneRecovery.run(metaDirectory(), false);
+                if (execute) {
+                    requireConsent(revocations(preview));
+                }
                 confirmation.ask(() -> findings(preview));
                 show(execute ? StandaloneRecovery.run(metaDirectory(), true) : preview, execute);
                 return ExitCode.DONE;
@@ -67,13 +81,14 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
             QuorumRecovery recovery = QuorumRecovery.plan(metaDirectory());
             RecoveryPlan plan = RecoveryPlan.of(recovery.identity().brokerId(), recovery.after());
             if (execute) {
+                requireConsent(revocations(recovery.before()));
                 confirmation.ask(() -> findings(recovery, plan, false) + "The other brokers must be lost for good.");
                 recovery.recover();
             }
             String nextStep = execute
                     ? "Start the broker as usual. The old metadata is kept in " + metaDirectory() + ".\n"
                     : "Nothing was changed. If the other brokers are lost for good, run this again with "
-                            + confirmation.executeOption() + ".\n";
+                            + executeOptions(revocations(recovery.before())) + ".\n";
             printTextOrJson(findings(recovery, plan, execute) + nextStep, toJson(recovery, plan));
             return ExitCode.DONE;
         } catch (IOException e) {
@@ -84,14 +99,40 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
         }
     }
 
+    /** A single broker knows whether it has lost changes. The rest of a cluster does not. */
+    private static String revocations(StandaloneRecovery recovery) {
+        return recovery.lostChanges() > 0 || recovery.wasMember() ? revocations(recovery.image()) : "";
+    }
+
+    /** Describes the access that an older image may give back; empty for a cluster that restricts nobody. */
+    private static String revocations(ClusterImage image) {
+        return image.users().isEmpty() && !image.access().enforced()
+                ? ""
+                : "This metadata may lack the latest changes of access: removed ACLs, users and passwords would be valid again,"
+                        + " and new denials would be missing. Block the clients' access to the broker until you have repeated"
+                        + " those changes. The brokers list them in audit-changes.log.\n";
+    }
+
+    private void requireConsent(String revocations) {
+        if (!revocations.isEmpty() && !allowsLostRevocations) {
+            throw CliException.usage(
+                    revocations + "Nothing was changed. To go on, run this again with " + ALLOW_LOST_REVOCATIONS + '.');
+        }
+    }
+
+    private String executeOptions(String revocations) {
+        return confirmation.executeOption()
+                + (revocations.isEmpty() || allowsLostRevocations ? "" : ", and with " + ALLOW_LOST_REVOCATIONS);
+    }
+
     private static String findings(StandaloneRecovery recovery) {
         ClusterImage image = recovery.image();
         return "The metadata of this single broker has " + image.topics().size() + " topic(s) and "
                 + image.users().size() + " user(s). ACLs are "
                 + (image.access().enforced() ? "" : "not ") + "enforced. It lacks "
                 + recovery.lostChanges() + " known version(s).\n"
-                + "Lost changes of users, ACLs and configuration are undone. audit-changes.log lists them: repeat each"
-                + " revocation before clients can connect.\n"
+                + "Lost changes of users, ACLs and configuration are undone.\n"
+                + revocations(recovery)
                 + heldRetention(recovery.heldRetention())
                 + laterPoints(image)
                 + (recovery.wasMember()
@@ -127,7 +168,7 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                                 ? "Start the broker, check these settings, and run 'millrace topic unknown'. The old metadata is kept in "
                                         + metaDirectory() + '.'
                                 : "Nothing was changed. To continue with this metadata, run this again with "
-                                        + confirmation.executeOption() + "."),
+                                        + executeOptions(revocations(recovery)) + "."),
                 "clusterId",
                 image.clusterId().toString(),
                 "broker",
@@ -167,6 +208,7 @@ final class ClusterRecoverCommand extends DataDirectoryCommand {
                         "Their records are lost, unless another broker with a replica joins.")
                 + "Partitions with fewer in-sync replicas than min.insync.replicas commit nothing until brokers join. To use"
                 + " this broker alone, start it and run 'millrace config set min.insync.replicas=1'.\n"
+                + revocations(recovery.before())
                 + laterPoints(recovery.after()) + '\n';
     }
 

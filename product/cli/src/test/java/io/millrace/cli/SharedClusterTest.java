@@ -275,6 +275,19 @@ class SharedClusterTest {
     }
 
     @Test
+    void refusesNewNamesWithInvisibleCharacters(@TempDir Path files) {
+        for (String command : List.of(
+                "acl add --user ann --deny --read --topic salaries\u200b",
+                "acl add --user ann\u00a0 --read --topic salaries",
+                "user create ann\u007f --random-password --write-client-config " + files.resolve("ann"),
+                "user groups ann\u200b --add pasted",
+                "user groups ann --add pasted\u200b",
+                "quota set --user ann\u00a0 --produce 1M")) {
+            assertThat(admin.run(ExitCode.USAGE, command)).contains("has the invisible character U+");
+        }
+    }
+
+    @Test
     void tokenCannotTakeTheNameOfAUserWithAPassword() throws Exception {
         for (String name : List.of("admin", "ANONYMOUS")) {
             assertThat(post(BROKERS.getFirst(), "/v1/topics/any/records", "", name))

@@ -260,4 +260,14 @@ class ConsoleAccessTest {
                 .doesNotContain("LITERAL");
         assertThat(admin.send("add-acl", acl.formatted("hr.*.pay", "LITERAL"))).contains("would protect nothing");
     }
+
+    @Test
+    void refusesNewNamesWithInvisibleCharacters() throws Exception {
+        String body = """
+            {'name':'pasted\u200b','entity':{'user':'pasted\u200b'},'password':'p','principal':'User:ann',
+             'operation':'READ','key':'producer_byte_rate','value':'1000','type':'TOPIC'}""";
+        for (String change : List.of("add-acl", "set-user", "set-quota", "create-connector")) {
+            assertThat(admin.send(change, body)).as(change).contains("has the invisible character U+200B");
+        }
+    }
 }

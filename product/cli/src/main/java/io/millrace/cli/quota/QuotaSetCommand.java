@@ -5,13 +5,16 @@ import io.millrace.cli.command.CliException;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.access.QuotaKey;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.security.acl.InvisibleCharacters;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.quota.ClientQuotaAlteration;
 import org.apache.kafka.common.quota.ClientQuotaAlteration.Op;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.quota.ClientQuotaFilter;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -111,6 +114,13 @@ final class QuotaSetCommand extends AdminCommand {
             throw CliException.usage(
                     "Which limit? Give --produce, --consume, --request-percent, --partition-changes or --connections.");
         }
+        InvisibleCharacters.problem(entity.entries().values().stream().flatMap(Stream::ofNullable))
+                .filter(_ -> !await(admin.describeClientQuotas(ClientQuotaFilter.all())
+                                .entities())
+                        .containsKey(entity))
+                .ifPresent(reason -> {
+                    throw CliException.usage(reason);
+                });
         alter(admin, entity, changes);
         printResult(
                 "Set the quotas of " + QuotaTarget.describe(entity) + ".",

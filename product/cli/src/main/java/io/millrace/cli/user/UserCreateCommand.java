@@ -4,6 +4,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.protocol.operation.UserGroupsReport;
+import io.millrace.security.acl.InvisibleCharacters;
 import io.millrace.security.sasl.Passwords;
 import io.millrace.system.UntrustedText;
 import java.nio.charset.StandardCharsets;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.AuthorizationException;
@@ -82,6 +84,10 @@ final class UserCreateCommand extends AdminCommand {
         if (!exists && !StandardCharsets.US_ASCII.newEncoder().canEncode(name)) {
             throw CliException.usage("Invalid user name '" + name + "': SCRAM supports only ASCII characters.");
         }
+        InvisibleCharacters.problem(Stream.concat(exists ? Stream.empty() : Stream.of(name), groups.stream()))
+                .ifPresent(reason -> {
+                    throw CliException.usage(reason);
+                });
         Optional<UserFile> file = Optional.ofNullable(clientFile).map(path -> new UserFile(path, name, client));
         file.ifPresent(UserFile::check);
         String password = randomPassword ? Passwords.random() : PasswordInput.read(name, passwordFile);

@@ -7,11 +7,13 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.UserGroupsReport;
+import io.millrace.security.acl.InvisibleCharacters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -65,6 +67,10 @@ final class UserGroupsCommand extends AdminCommand {
     }
 
     private void change(OperationClient operations, String user) {
+        InvisibleCharacters.problem(add.stream().flatMap(group -> Stream.of(user, group)))
+                .ifPresent(reason -> {
+                    throw CliException.usage(reason);
+                });
         List<String> present =
                 remove.isEmpty() ? List.of() : UserGroupsReport.of(operations).groupsOf(user);
         for (String group : remove) {

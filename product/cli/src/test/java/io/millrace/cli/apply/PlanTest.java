@@ -458,4 +458,29 @@ class PlanTest {
                 .asString()
                 .contains("matches no client");
     }
+
+    @Test
+    void refusesOnlyNewDenialsWithAnAsteriskThatIsNoWildcard() {
+        String acl = "acls: [{%s, operations: read, access: %s}]";
+        for (String fields : List.of(
+                "principal: 'User:ann', topic: '*.salaries'",
+                "principal: 'User:ann', topic: 'hr.*', patternType: literal",
+                "principal: 'User:temp-*', topic: t")) {
+            assertThat(new ModelCluster()
+                            .plan(acl.formatted(fields, "deny"), false)
+                            .problems())
+                    .as(fields)
+                    .singleElement()
+                    .asString()
+                    .contains("would protect nothing");
+            assertThat(new ModelCluster()
+                            .plan(acl.formatted(fields, "allow"), false)
+                            .problems())
+                    .isEmpty();
+        }
+        assertThat(new ModelCluster()
+                        .plan(acl.formatted("principal: 'User:*', topic: 'hr.*'", "deny"), false)
+                        .problems())
+                .isEmpty();
+    }
 }

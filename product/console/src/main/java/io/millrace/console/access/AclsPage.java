@@ -11,7 +11,6 @@ import io.millrace.security.acl.SubjectAcls;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -99,10 +98,7 @@ public record AclsPage(ConsoleView view) {
         AclBinding acl = name.endsWith(ResourcePattern.WILDCARD_RESOURCE)
                 ? new AclBinding(AclPatterns.of(exact.pattern().resourceType(), name), exact.entry())
                 : exact;
-        Optional<String> refusal = AclPatterns.refusal(acl);
-        if (refusal.isPresent()) {
-            throw new ConsoleException(refusal.get());
-        }
+        ConsoleException.requireNone(AclPatterns.refusal(acl));
         return acl;
     }
 

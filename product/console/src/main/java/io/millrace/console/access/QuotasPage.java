@@ -10,12 +10,14 @@ import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.protocol.operation.TeamsReport;
+import io.millrace.security.acl.InvisibleCharacters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntityData;
 import org.apache.kafka.common.message.AlterClientQuotasRequestData.EntryData;
@@ -66,6 +68,12 @@ public record QuotasPage(ConsoleView view) {
             change.setValue(Double.parseDouble(request.find("value").orElse("0")));
         } catch (NumberFormatException e) {
             throw new ConsoleException("Please enter a number as the limit");
+        }
+        if (!change.remove()) {
+            ConsoleException.requireNone(InvisibleCharacters.problem(
+                            entity.values().stream().flatMap(Stream::ofNullable).map(Object::toString))
+                    .filter(_ -> view.quotas().keySet().stream()
+                            .noneMatch(known -> known.entries().equals(entity))));
         }
         EntryData entry = new EntryData().setOps(List.of(change));
         entity.forEach((type, name) -> entry.entity()

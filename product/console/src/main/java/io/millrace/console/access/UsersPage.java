@@ -4,6 +4,7 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.security.acl.InvisibleCharacters;
 import io.millrace.security.sasl.Passwords;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -39,6 +40,8 @@ public record UsersPage(ConsoleView view) {
         if (request.flag("create") && !mechanisms(name).isEmpty()) {
             throw new ConsoleException("User " + name + " exists already. Choose another name, or change the password");
         }
+        ConsoleException.requireNone(
+                InvisibleCharacters.problem(name).filter(_ -> mechanisms(name).isEmpty()));
         for (ScramMechanism mechanism : List.of(ScramMechanism.SCRAM_SHA_256, ScramMechanism.SCRAM_SHA_512)) {
             alter(new AlterUserScramCredentialsRequestData()
                     .setUpsertions(List.of(

@@ -8,6 +8,7 @@ import io.millrace.protocol.connector.ConnectorChange;
 import io.millrace.protocol.connector.ConnectorClasses;
 import io.millrace.protocol.connector.ConnectorList;
 import io.millrace.protocol.connector.ConnectorValidation;
+import io.millrace.security.acl.InvisibleCharacters;
 import java.util.Comparator;
 import java.util.Map;
 import org.apache.kafka.common.acl.AclOperation;
@@ -44,6 +45,9 @@ public record ConnectorsPage(ConsoleView view) {
     /** The worker puts the stored secrets in the place of unchanged hidden values, and refuses any other hidden value. */
     public JsonObject save(ConsoleRequest request, String action) throws ConsoleException {
         view.requireOnCluster(AclOperation.ALTER);
+        if (action.equals(ConnectorChange.CREATE)) {
+            ConsoleException.requireNone(InvisibleCharacters.problem(request.text("name")));
+        }
         return send(request, action, request.texts("config"));
     }
 

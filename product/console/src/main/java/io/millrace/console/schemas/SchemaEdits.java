@@ -9,6 +9,7 @@ import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
+import io.millrace.security.acl.InvisibleCharacters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,11 +39,13 @@ public record SchemaEdits(ConsoleView view) {
     public JsonObject register(ConsoleRequest request) throws ConsoleException, IOException {
         RegistryClient registry = registry();
         SchemaSource source = source(request);
-        Optional<String> ambiguity = registry.ambiguity(source);
-        if (ambiguity.isPresent()) {
-            throw new ConsoleException(ambiguity.get());
+        String subject = request.text("subject");
+        ConsoleException.requireNone(registry.ambiguity(source));
+        Optional<String> invisible = InvisibleCharacters.problem(subject);
+        if (invisible.isPresent() && !registry.subjects(subject, false).contains(subject)) {
+            throw new ConsoleException(invisible.get());
         }
-        return new JsonObject().put("id", registry.register(request.text("subject"), source, false));
+        return new JsonObject().put("id", registry.register(subject, source, false));
     }
 
     private RegistryClient registry() throws ConsoleException {

@@ -1,6 +1,7 @@
 package io.millrace.console.view;
 
 import java.io.Serial;
+import java.util.Optional;
 import org.apache.kafka.common.errors.AuthorizationException;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,12 @@ public final class ConsoleException extends Exception {
                 throw new AuthorizationException(text);
             }
             throw new ConsoleException(text);
+        }
+    }
+
+    public static void requireNone(Optional<String> refusal) throws ConsoleException {
+        if (refusal.isPresent()) {
+            throw new ConsoleException(refusal.get());
         }
     }
 }

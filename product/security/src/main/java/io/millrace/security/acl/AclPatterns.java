@@ -36,8 +36,13 @@ public final class AclPatterns {
                 : Optional.empty();
     }
 
-    /** Returns the reason to refuse a new ACL that seems to deny something and does not. An ALLOW that matches nothing exposes nothing. */
+    /** Returns the reason to refuse a new ACL, which would not match what its author means. */
     public static Optional<String> refusal(AclBinding acl) {
+        return InvisibleCharacters.problem(acl).or(() -> emptyDenial(acl));
+    }
+
+    /** An ALLOW that matches nothing exposes nothing. */
+    private static Optional<String> emptyDenial(AclBinding acl) {
         if (acl.entry().permissionType() != AclPermissionType.DENY) {
             return Optional.empty();
         }

@@ -195,6 +195,8 @@ class ConsoleSchemasTest {
         assertThat(admin.send("check-schema", first.replaceFirst("}$", ",'references':'money'}")))
                 .contains("NAME=SUBJECT:VERSION");
 
+        assertThat(admin.send("register-schema", first.replace("hidden-new", "hidden-new\u200b")))
+                .contains("invisible character");
         admin.post("register-schema", first);
 
         assertThat(admin.post("check-schema", first)).contains("'version':1");

@@ -5,7 +5,6 @@ import io.millrace.cli.quota.QuotaTarget;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.security.acl.AclPatterns;
 import io.millrace.security.acl.Principals;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -56,7 +55,6 @@ record AccessPlanner(PlanDraft draft) {
                         "",
                         removalByAdding(acl, guarded),
                         new ChangeRequest.AddAcl(acl));
-                AclPatterns.refusal(acl).ifPresent(text -> draft.problem(ResourceId.of(acl), text));
             }
             if (principals.add(acl.entry().principal())) {
                 Principals.warning(acl.entry().principal(), this::whyInactive)

@@ -1,12 +1,17 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.security.acl.AclPatterns;
+import io.millrace.security.acl.InvisibleCharacters;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AclBinding;
 
 /** Gives the planners both states, and collects their results. */
 final class PlanDraft {
@@ -41,9 +46,20 @@ final class PlanDraft {
 
     void add(Change.Action action, ResourceId id, String details, String removal, ChangeRequest request) {
         if (action == Change.Action.CREATE || request instanceof ChangeRequest.AddMember) {
-            InvisibleCharacters.problem(id, request).ifPresent(text -> problem(id, text));
+            refusal(id, request).ifPresent(text -> problem(id, text));
         }
         changes.add(new Change(action, id, details, removal, request));
+    }
+
+    private static Optional<String> refusal(ResourceId id, ChangeRequest creation) {
+        return switch (creation) {
+            case ChangeRequest.AddAcl(AclBinding acl) -> AclPatterns.refusal(acl);
+            case ChangeRequest.AddMember(String user) -> InvisibleCharacters.problem(Stream.of(id.name(), user));
+            case ChangeRequest.ConfigureQuota quota ->
+                InvisibleCharacters.problem(
+                        quota.entity().entries().values().stream().flatMap(Stream::ofNullable));
+            default -> InvisibleCharacters.problem(id.name());
+        };
     }
 
     /** Writes a secret that cannot be compared, because the old one would otherwise stay in use. */

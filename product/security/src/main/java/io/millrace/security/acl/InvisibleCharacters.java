@@ -1,4 +1,4 @@
-package io.millrace.cli.apply.plan;
+package io.millrace.security.acl;
 
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -7,33 +7,30 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
 
 /** Finds the characters that make a new name differ from the one that its author sees. Text from a web page or a chat often has them. */
-final class InvisibleCharacters {
+public final class InvisibleCharacters {
     /** Some scripts need joiners between their letters. */
     private static final Pattern INVISIBLE =
             Pattern.compile("^ | $|[\\p{Cc}\\p{Cf}\\p{Z}&&[^ \\x{200C}\\x{200D}]]|(?<!\\P{ASCII})[\\x{200C}\\x{200D}]");
 
     private InvisibleCharacters() {}
 
-    static Optional<String> problem(ResourceId id, ChangeRequest request) {
-        return names(id, request)
-                .flatMap(name -> {
+    /** Returns the reason to refuse the first name that has such a character. */
+    public static Optional<String> problem(Stream<String> names) {
+        return names.flatMap(name -> {
                     Matcher found = INVISIBLE.matcher(name);
                     return found.find() ? Stream.of(describe(name, found.start())) : Stream.empty();
                 })
                 .findFirst();
     }
 
-    private static Stream<String> names(ResourceId id, ChangeRequest request) {
-        return switch (request) {
-            case ChangeRequest.AddAcl(AclBinding acl) ->
-                Stream.concat(
-                        Stream.of(acl.entry().principal().split(":", 2)),
-                        Stream.of(acl.pattern().name(), acl.entry().host()));
-            case ChangeRequest.AddMember(String user) -> Stream.of(id.name(), user);
-            case ChangeRequest.ConfigureQuota quota ->
-                quota.entity().entries().values().stream().flatMap(Stream::ofNullable);
-            default -> Stream.of(id.name());
-        };
+    public static Optional<String> problem(String name) {
+        return problem(Stream.of(name));
+    }
+
+    static Optional<String> problem(AclBinding acl) {
+        return problem(Stream.concat(
+                Stream.of(acl.entry().principal().split(":", 2)),
+                Stream.of(acl.pattern().name(), acl.entry().host())));
     }
 
     private static String describe(String name, int index) {

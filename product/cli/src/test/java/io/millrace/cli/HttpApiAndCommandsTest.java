@@ -77,7 +77,6 @@ class HttpApiAndCommandsTest {
     @Test
     void groupDescribeShowsTheLagOfAQueue() throws Exception {
         commands.run("topic create jobs --partitions 2");
-        commands.run("queue create jobs");
         call("POST", "/v1/topics/jobs/records?partition=1&format=lines", "a\nb\nc");
         JsonNode job = call("POST", "/v1/queues/jobs/receive?topic=jobs&wait=50s", "");
 

@@ -3,7 +3,6 @@ package io.millrace.cli;
 import static io.millrace.cli.InProcessCommands.eventually;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.server.BrokerServer;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -21,11 +19,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.NewPartitionReassignment;
-import org.apache.kafka.common.ElectionType;
-import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -64,7 +58,7 @@ class HttpLeaderMoveTest {
                     int before = confirmed.size();
                     eventually(() -> assertThat(confirmed.size())
                             .isGreaterThan(Math.min(before + 2 * SENDERS, RECORDS_MAX - 1)));
-                    moveLeader(admin);
+                    LeaderMoves.toOtherReplica(admin, PARTITION);
                 }
             } finally {
                 isStopped.set(true);
@@ -91,31 +85,5 @@ class HttpLeaderMoveTest {
             assertThat(response.statusCode()).as(response.body()).isEqualTo(200);
             confirmed.add(value);
         }
-    }
-
-    private static void moveLeader(Admin admin) {
-        TopicPartitionInfo before = describe(admin);
-        int leader = before.leader().id();
-        int other = before.replicas().stream()
-                .map(Node::id)
-                .filter(id -> id != leader)
-                .findAny()
-                .orElseThrow();
-        AdminCommand.await(admin.alterPartitionReassignments(
-                        Map.of(PARTITION, Optional.of(new NewPartitionReassignment(List.of(other, leader)))))
-                .all());
-        eventually(() -> {
-            var _ = AdminCommand.await(admin.electLeaders(ElectionType.PREFERRED, Set.of(PARTITION))
-                    .partitions());
-            assertThat(describe(admin).leader().id()).isEqualTo(other);
-        });
-    }
-
-    private static TopicPartitionInfo describe(Admin admin) {
-        return AdminCommand.await(admin.describeTopics(List.of(PARTITION.topic()))
-                        .topicNameValues()
-                        .get(PARTITION.topic()))
-                .partitions()
-                .getFirst();
     }
 }

@@ -219,6 +219,28 @@ class QueueLossesTest {
     }
 
     @Test
+    void emptyDeadLetterTopicDropsTheJobsThatHttpWorkersGiveUp() {
+        send("dropping", 2);
+        settle("dropping", "dropping", "reject", 1);
+        awaitDescription("dropping", "stay unfinished");
+
+        commands.run("config set --group dropping " + LETTER_TOPIC + '=');
+        settle("dropping", "dropping", "reject", 1);
+
+        awaitDescription("dropping", "dropping +0 +2 +0 ");
+    }
+
+    @Test
+    void kafkaClientDropsTheJobsThatItGivesUpBesideHttpWorkers() {
+        send("mixed", 2);
+        settle("mixed", "mixed", "accept", 1);
+
+        commands.run("consume mixed --share mixed --reject --count 1");
+
+        awaitDescription("mixed", "mixed +0 +2 +0 ");
+    }
+
+    @Test
     void lettersStayAsLongAsTheirJobs() {
         commands.run("topic create lasting -c retention.ms=900000000");
 
@@ -336,7 +358,6 @@ class QueueLossesTest {
     void receiveWaitsForJobsInTieredStorage() {
         commands.run(
                 "topic create cold -c remote.storage.enable=true -c segment.bytes=1048576 -c local.retention.bytes=1");
-        commands.run("queue create cold");
         for (int i = 0; i < 3; i++) {
             post("topics/cold/records", "x".repeat(600_000));
         }
@@ -439,8 +460,12 @@ class QueueLossesTest {
     }
 
     private void awaitLetters(String group, int count) {
-        InProcessCommands.eventually(() -> assertThat(commands.run("group describe " + group))
-                .containsPattern("Dead letters in \\S+: " + count + "\n"));
+        awaitDescription(group, "Dead letters in \\S+: " + count + "\n");
+    }
+
+    private void awaitDescription(String group, String pattern) {
+        InProcessCommands.eventually(
+                () -> assertThat(commands.run("group describe " + group)).containsPattern(pattern));
     }
 
     private void awaitMetric(String sample) {

@@ -87,28 +87,10 @@ class HttpQueueTest {
                 .get();
     }
 
-    private static void create(String queue, int partitions) throws Exception {
-        api.create(queue, partitions);
-        configure(queue, "errors.deadletterqueue.topic.name", "");
-    }
-
-    @Test
-    void refusesAGroupThatIsNoQueueBeforeItUsesAnAttempt() throws Exception {
-        api.create("plain", 1);
-        api.send("plain", 0, "a");
-        assertThat(api.call(409, receiving("plain", "")).get("error").asText())
-                .endsWith("millrace queue create plain --topic plain");
-
-        configure("plain", "errors.deadletterqueue.topic.name", "dlq.plain");
-
-        assertThat(receive("plain", "wait=50s").at("/records/0/attempt").asInt())
-                .isEqualTo(1);
-    }
-
     @ParameterizedTest
     @CsvSource({"unset, committed", "read_uncommitted, aborted"})
     void getsAbortedJobsOnlyIfTheGroupAsksForThem(String level, String first) throws Exception {
-        create(level, 1);
+        api.create(level, 1);
         if (!level.equals("unset")) {
             configure(level, "share.isolation.level", level);
         }
@@ -125,7 +107,7 @@ class HttpQueueTest {
 
     @Test
     void newQueueStartsAtTheOldestJobAndHasAMember() throws Exception {
-        create("new", 2);
+        api.create("new", 2);
         api.send("new", 1, "a", "b", "c");
         JsonNode job = receive("new", "wait=50s");
         assertThat(valuesOf(job)).containsExactly("a");
@@ -138,7 +120,7 @@ class HttpQueueTest {
 
     @Test
     void receiptIsValidForOneDeliveryOnly() throws Exception {
-        create("once", 1);
+        api.create("once", 1);
         api.send("once", 0, "a", "b");
         JsonNode first = receive("once", "");
         api.call(409, settling("other", "accept", first));
@@ -165,7 +147,7 @@ class HttpQueueTest {
 
     @Test
     void longPollGetsAJobWhoseLockExpires() throws Exception {
-        create("expiry", 1);
+        api.create("expiry", 1);
         configure("expiry", "share.record.lock.duration.ms", "1000");
         api.send("expiry", 0, "a");
         JsonNode first = receive("expiry", "");
@@ -175,7 +157,7 @@ class HttpQueueTest {
 
     @Test
     void needsPermissionsOnGroupAndTopic() throws Exception {
-        create("acl", 1);
+        api.create("acl", 1);
         api.send("acl", 0, "a");
         api.addUser("bob");
         JsonNode job = receive("acl", "");
@@ -190,7 +172,7 @@ class HttpQueueTest {
 
     @Test
     void jobsThatReachNoWorkerUseNoAttempt() throws Exception {
-        create("unsent", 1);
+        api.create("unsent", 1);
         configure("unsent", "share.retry.backoff.ms", "60000");
         Exchange gone = api.open("ann", receiving("unsent", "wait=50s"), "{}");
         receive("unsent", "wait=200ms");
@@ -321,7 +303,7 @@ class HttpQueueTest {
 
     @Test
     void workerWaitsForItsQuota() throws Exception {
-        create("quota", 1);
+        api.create("quota", 1);
         api.send("quota", 0, "a".repeat(200_000));
         api.send("quota", 0, "b");
         api.addUser("slow");
@@ -351,7 +333,7 @@ class HttpQueueTest {
     }
 
     private static void createWithDeadLetters(String queue, int partitions, int attempts) throws Exception {
-        create(queue, partitions);
+        api.create(queue, partitions);
         var letters = new NewTopic("dlq." + queue, 1, (short) 1)
                 .configs(Map.of("errors.deadletterqueue.group.enable", "true"));
         api.admin.createTopics(List.of(letters)).all().get();
@@ -375,7 +357,6 @@ class HttpQueueTest {
 
     @Test
     void finishesOffsetsThatCompactionHasRemoved() throws Exception {
-        configure("compact", "errors.deadletterqueue.topic.name", "");
         api.admin
                 .createTopics(List.of(new NewTopic("compact", 1, (short) 1)
                         .configs(Map.of(
@@ -412,7 +393,7 @@ class HttpQueueTest {
 
     @Test
     void javaWorkerKeepsAllPartitionsBesideHttpWorkers() throws Exception {
-        create("both", 2);
+        api.create("both", 2);
         receive("both", "");
         api.send("both", 0, "a");
         api.send("both", 1, "b");
@@ -437,7 +418,7 @@ class HttpQueueTest {
 
     @Test
     void refusesTheNameOfAConsumerGroup() throws Exception {
-        create("classic", 1);
+        api.create("classic", 1);
         api.admin
                 .alterConsumerGroupOffsets(
                         "classic", Map.of(new TopicPartition("classic", 0), new OffsetAndMetadata(0)))

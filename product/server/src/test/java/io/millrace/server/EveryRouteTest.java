@@ -28,8 +28,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -38,7 +36,6 @@ import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -99,12 +96,6 @@ class EveryRouteTest {
                 acls.add(allow(user, ResourceType.GROUP, "team"));
             }
             admin.createAcls(acls).all().get();
-            var noLetters = new AlterConfigOp(
-                    new ConfigEntry("errors.deadletterqueue.topic.name", ""), AlterConfigOp.OpType.SET);
-            admin.incrementalAlterConfigs(
-                            Map.of(new ConfigResource(ConfigResource.Type.GROUP, "team-jobs"), List.of(noLetters)))
-                    .all()
-                    .get();
             admin.createTopics(Stream.concat(Stream.of("other", "team-in"), RouteCases.STORED.stream())
                             .map(name -> new NewTopic(name, 1, (short) 1).configs(Map.of("durability", "memory")))
                             .toList())

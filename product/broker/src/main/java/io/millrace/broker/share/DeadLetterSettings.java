@@ -1,5 +1,6 @@
 package io.millrace.broker.share;
 
+import io.millrace.coordinator.share.delivery.DeliveryLimits.GivenUp;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
@@ -13,11 +14,13 @@ import org.jspecify.annotations.Nullable;
  * Where the records of a share group go that it has given up (KIP-1191).
  *
  * @param topic empty without a dead-letter topic
+ * @param isSet whether the group sets the topic. An empty one is the choice to drop records
  * @param copiesRecords whether key, value and headers are written, too
  * @param prefix how the name of the topic must start
  * @param createsTopic whether a missing topic is created
  */
-public record DeadLetterSettings(String topic, boolean copiesRecords, String prefix, boolean createsTopic) {
+public record DeadLetterSettings(
+        String topic, boolean isSet, boolean copiesRecords, String prefix, boolean createsTopic) {
     /** Starts the names of Kafka's headers of a dead letter. */
     public static final String HEADER_PREFIX = "__dlq.errors.";
 
@@ -39,6 +42,7 @@ public record DeadLetterSettings(String topic, boolean copiesRecords, String pre
             String creates = cluster.get(BrokerShareGroupKeys.DEAD_LETTER_AUTO_CREATE);
             return new DeadLetterSettings(
                     group.getOrDefault(GroupConfigs.DEAD_LETTER_TOPIC, ""),
+                    group.containsKey(GroupConfigs.DEAD_LETTER_TOPIC),
                     Boolean.parseBoolean(group.get(GroupConfigs.DEAD_LETTER_COPY)),
                     cluster.getOrDefault(BrokerShareGroupKeys.DEAD_LETTER_PREFIX, prefix),
                     creates == null ? createsTopic : Boolean.parseBoolean(creates));
@@ -60,6 +64,13 @@ public record DeadLetterSettings(String topic, boolean copiesRecords, String pre
         return Boolean.parseBoolean(enabled)
                 ? null
                 : "Set errors.deadletterqueue.group.enable=true for the topic to allow it.";
+    }
+
+    GivenUp givenUp() {
+        if (!isSet) {
+            return GivenUp.KEPT_FOR_HTTP_WORKERS;
+        }
+        return isEnabled() ? GivenUp.KEPT : GivenUp.DROPPED;
     }
 
     public boolean isEnabled() {

@@ -12,6 +12,7 @@ import io.millrace.remote.read.DamagedRemoteRecordsException;
 import io.millrace.remote.read.RemoteUnavailableException;
 import io.millrace.replication.partition.Partition;
 import io.millrace.security.acl.ClientAccess;
+import io.millrace.system.UntrustedText;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,6 +62,9 @@ record DeadLetterWriter(
         ClusterImage image = environment.image().get();
         DeadLetterSettings settings =
                 environment.defaults().of(image, key.groupId()).deadLetters();
+        if (!settings.isSet()) {
+            return waitFor("of the group", setupAdvice());
+        }
         if (!settings.isEnabled()) {
             refused.accept("");
             drop(all);
@@ -123,6 +127,13 @@ record DeadLetterWriter(
         }
         refused.accept("");
         return false;
+    }
+
+    private String setupAdvice() {
+        String group = UntrustedText.shellWord(key.groupId());
+        return "Set one up with: millrace queue create " + group + " --topic " + sourceTopic()
+                + " (to drop such jobs instead: millrace config set --group " + group + ' '
+                + GroupConfigs.DEAD_LETTER_TOPIC + "=)";
     }
 
     private boolean waitFor(String topic, String refusal) {
@@ -210,7 +221,7 @@ record DeadLetterWriter(
                 .mapToLong(letters -> letters.lastOffset() - letters.firstOffset() + 1)
                 .sum();
         LOG.warn(
-                "{}: dropped {} records from offset {} to {} that were given up, because the group has no dead-letter topic any more",
+                "{}: dropped {} records from offset {} to {} that were given up, because the group has set an empty dead-letter topic",
                 key,
                 count,
                 all.getFirst().firstOffset(),

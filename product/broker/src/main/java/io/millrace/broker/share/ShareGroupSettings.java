@@ -52,7 +52,7 @@ public record ShareGroupSettings(
                     deliveryCount.of(image, groupId),
                     recordLocks.of(image, groupId),
                     lockMs.of(image, groupId),
-                    letters.isEnabled(),
+                    letters.givenUp(),
                     waits(own));
             return new ShareGroupSettings(
                     limits,

@@ -400,8 +400,14 @@ public final class SharePartition {
 
     private void continueDeadLetters() {
         synchronized (lock) {
+            boolean isRefused = !deadLetters.refusal().isEmpty();
             deadLetters.clear();
             if (!isStale()) {
+                if (isRefused) {
+                    // Waiting letters keep this object open. If the group was reset or deleted, the write fails and
+                    // closes it.
+                    var _ = writer.write();
+                }
                 writeDeadLetters();
             }
             closeIfUnused();

@@ -44,8 +44,11 @@ final class DeadLetterChecks {
                 row -> diagnosis.add(
                         Level.ERROR,
                         "The jobs that group " + row.group()
-                                + " has given up stay unfinished, because they cannot be written to topic "
-                                + row.topic() + '.',
+                                + " has given up stay unfinished, because "
+                                + (row.topic().isEmpty()
+                                        ? "it has no dead-letter topic"
+                                        : "they cannot be written to topic " + row.topic())
+                                + '.',
                         row.refusal(),
                         mentions(row)));
         report(
@@ -61,8 +64,10 @@ final class DeadLetterChecks {
                         mentions(row)));
         diagnosis.addForGroups(
                 Level.HINT,
-                "Share groups without a dead-letter topic, which drop a record after its rejection or last attempt",
-                rows.stream().filter(row -> row.topic().isEmpty()).map(DeadLetterReport.Row::group),
+                "Share groups without a dead-letter topic, which keep no letter of a record after its rejection or last attempt",
+                rows.stream()
+                        .filter(row -> row.topic().isEmpty() && row.refusal().isEmpty())
+                        .map(DeadLetterReport.Row::group),
                 "'millrace queue create GROUP' sets one up.");
         Set<String> counted = rows.stream()
                 .filter(DeadLetterReport.Row::isComplete)
@@ -77,7 +82,9 @@ final class DeadLetterChecks {
     }
 
     private static List<Mention> mentions(DeadLetterReport.Row row) {
-        return List.of(Mention.ofGroup(row.group()), Mention.ofTopic(row.topic()));
+        return row.topic().isEmpty()
+                ? List.of(Mention.ofGroup(row.group()))
+                : List.of(Mention.ofGroup(row.group()), Mention.ofTopic(row.topic()));
     }
 
     private static void report(

@@ -86,7 +86,10 @@ record ShareGroupReport(
 
     private static String deadLetterText(DeadLetterReport.Row letters) {
         if (letters.topic().isEmpty()) {
-            return "No dead-letter topic: records that the group gives up are dropped.\n";
+            return letters.refusal().isEmpty()
+                    ? "No dead-letter topic: records that Kafka's clients give up are dropped.\n"
+                    : "No dead-letter topic: jobs that were given up stay unfinished. "
+                            + Table.printable(letters.refusal()) + '\n';
         }
         return "Dead letters in " + letters.topic() + ": " + (letters.isComplete() ? "" : "at least ") + letters.count()
                 + '\n' + (letters.problem().isEmpty() ? "" : "New ones wait. " + letters.problem() + '\n')

@@ -53,7 +53,7 @@ export function group(page) {
     return [
       missing(group.missingBrokers, 'the offsets are'),
       group.causes.map(problem),
-      group.deadLetters?.refusal && problem({ level: 'error', title: 'Dead letters wait for a permission', action: group.deadLetters.refusal }),
+      group.deadLetters?.refusal && problem({ level: 'error', title: 'Dead letters cannot be written', action: group.deadLetters.refusal }),
       unchecked(group.unchecked),
       figures({
         State: [state(group), note(`${words(group.type)} group`)],

@@ -138,7 +138,8 @@ class ShareCoordinatorTest {
     private ShareDeliveries load(int leaderEpoch, Timestamps now) {
         ShareState state = world.await(coordinator.submit(new ShareStateRequest.Read(key(0), leaderEpoch)))
                 .state();
-        var limits = new DeliveryLimits(5, 100, LOCK_MS, false, new WaitPolicy(0, 0, 0, true, 100));
+        var limits =
+                new DeliveryLimits(5, 100, LOCK_MS, DeliveryLimits.GivenUp.DROPPED, new WaitPolicy(0, 0, 0, true, 100));
         return new ShareDeliveries(state.startOffset(), state.batches(), limits, now);
     }
 

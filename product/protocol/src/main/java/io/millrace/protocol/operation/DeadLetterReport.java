@@ -13,7 +13,7 @@ public record DeadLetterReport(List<Row> rows) {
     /**
      * @param topic empty if the group has no dead-letter topic
      * @param problem says why the group cannot use the topic, and the next step. Empty if it can
-     * @param refusal says why letters wait for a topic that it can use, and the next step. Empty if none do
+     * @param refusal says why letters wait although there is no such problem, and the next step. Empty if none do
      * @param count a lower bound unless the row {@link #isComplete}
      * @param partitions of the dead-letter topic
      * @param countedPartitions those that were counted to their end

@@ -7,8 +7,6 @@ import io.millrace.broker.api.share.SettleRecordsOperation;
 import io.millrace.broker.api.share.SettleRecordsOperation.Settlement;
 import io.millrace.broker.lag.Await;
 import io.millrace.http.HttpAnswer;
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
@@ -16,7 +14,6 @@ import io.millrace.rest.poll.PollSteps;
 import io.millrace.rest.poll.RecordArray;
 import io.millrace.rest.poll.RecordPrinter;
 import io.millrace.rest.poll.RecordWaiter;
-import io.millrace.system.UntrustedText;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -27,7 +24,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.ShareFetchResponseData;
 import org.apache.kafka.common.message.ShareFetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.ApiKeys;
@@ -85,7 +81,6 @@ final class ReceiveRequest implements PollSteps.Task {
     public void step(List<Integer> ready) throws IOException {
         call.requests().require(AclOperation.READ, ResourceType.GROUP, group);
         var queue = new QueueTopic(call.requests(), group, PollSteps.readableTopic(call, topic, _ -> true));
-        requireQueue();
         foundGaps = false;
         ifUnsent.clear();
         Optional<RestException> problem = memberships.renew(queue).or(() -> fetch(queue, ready));
@@ -109,35 +104,6 @@ final class ReceiveRequest implements PollSteps.Task {
                         return HttpAnswer.refusal(refusal);
                     }));
         }
-    }
-
-    /** A plain share group drops a failing job within a second. Another broker may have set the group up a moment ago. */
-    private void requireQueue() {
-        if (isQueue(call.image())) {
-            return;
-        }
-        try {
-            var _ = Await.response(
-                    call.sources().metadata().latest().copy().orTimeout(PollSteps.PATIENCE_MS, TimeUnit.MILLISECONDS));
-        } catch (IOException e) {
-            throw new RestException(
-                    503,
-                    "This broker does not know the queue " + group + ", and cannot reach the controller: "
-                            + e.getMessage());
-        }
-        if (!isQueue(call.image())) {
-            throw new RestException(
-                    409,
-                    "The group " + group + " has no dead-letter topic, so it would drop the jobs that fail."
-                            + " Set it up with: millrace queue create " + UntrustedText.shellWord(group) + " --topic "
-                            + topic);
-        }
-    }
-
-    /** An empty dead-letter topic is the choice to drop failed jobs. */
-    private boolean isQueue(ClusterImage image) {
-        return image.configs(new ConfigResource(ConfigResource.Type.GROUP, group))
-                .containsKey(GroupConfigs.DEAD_LETTER_TOPIC);
     }
 
     /** Asks the leaders until the response is full. Returns the reason if a partition could not be read. */

@@ -89,8 +89,6 @@ class HttpFailoverIT {
                     cluster,
                     GROUP,
                     Map.of(
-                            "errors.deadletterqueue.topic.name",
-                            "",
                             "share.delivery.order",
                             "key",
                             "share.retry.backoff.ms",
@@ -101,10 +99,7 @@ class HttpFailoverIT {
                             "15000",
                             "share.auto.offset.reset",
                             "earliest"));
-            configure(
-                    cluster,
-                    "slow",
-                    Map.of("share.record.lock.duration.ms", "600000", "errors.deadletterqueue.topic.name", ""));
+            configure(cluster, "slow", Map.of("share.record.lock.duration.ms", "600000"));
             String topic = brokers.createTopic("jobs", PARTITIONS, Map.of());
             openStream(browser, topic);
             var _ = sender.scheduleWithFixedDelay(() -> sendJobs(topic), 0, 400, TimeUnit.MILLISECONDS);

@@ -315,7 +315,8 @@ public final class ShareDeliveries {
                     new Acquired(acquired.count(), acquired.batch(), acquired.memberId(), nowMs + limits.lockMs()));
         } else if (type == Acknowledgement.RELEASE && acquired.count() < limits.deliveriesMax()) {
             waits.retry(range.first(), range.last(), new Available(acquired.count(), acquired.batch()), nowMs);
-        } else if (limits.hasDeadLetters() && (isRejected || type == Acknowledgement.RELEASE)) {
+        } else if ((isRejected || type == Acknowledgement.RELEASE)
+                && limits.givenUp().isKeptFor(acquired.memberId())) {
             waits.end(range.first(), range.last(), new Undeliverable(acquired.count(), isRejected));
         } else {
             waits.end(range.first(), range.last(), DeliveryWindow.FINISHED);

@@ -225,7 +225,10 @@ class WaitingRecordsTest {
     void redriveContinuesWhereAFullWindowHasStoppedIt() {
         append("abcde");
         deliveries = new ShareDeliveries(
-                5, List.of(), new DeliveryLimits(5, 2, LOCK_MS, false, new WaitPolicy(0, 0, 0, false, 1)), now());
+                5,
+                List.of(),
+                new DeliveryLimits(5, 2, LOCK_MS, DeliveryLimits.GivenUp.DROPPED, new WaitPolicy(0, 0, 0, false, 1)),
+                now());
         var redrive = new Redrive(
                 Uuid.ONE_UUID,
                 0,
@@ -243,7 +246,7 @@ class WaitingRecordsTest {
     }
 
     private void use(WaitPolicy policy) {
-        limits = new DeliveryLimits(5, 2_000, LOCK_MS, false, policy);
+        limits = new DeliveryLimits(5, 2_000, LOCK_MS, DeliveryLimits.GivenUp.DROPPED, policy);
         deliveries.configure(limits, true, now().steadyMs());
     }
 

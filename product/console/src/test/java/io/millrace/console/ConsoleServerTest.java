@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.millrace.formats.KeyPartitioner;
 import io.millrace.http.ConsoleClient;
 import java.net.URLEncoder;
 import java.net.http.HttpRequest;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.common.utils.Utils;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -406,6 +408,40 @@ class ConsoleServerTest {
         assertThat(console.post("send-again", "{'topic':'again','target':'again','records':'0:0,0:9,0:0'}"))
                 .contains("'sent':1", "no committed record at offset 9");
         assertThat(console.get("topic?topic=again")).contains("'end':2");
+    }
+
+    @Test
+    void putsAKeyWhereTheProducersOfTheTopicPutIt() throws Exception {
+        for (String topic : List.of("by-crc32", "by-hand", "by-nobody")) {
+            console.createTopic(topic, 3);
+        }
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", broker.bootstrap()), new StringSerializer(), new StringSerializer())) {
+            for (int i = 0; i < 16; i++) {
+                String key = "k" + i;
+                producer.send(new ProducerRecord<>(
+                                "by-crc32", KeyPartitioner.CRC32.partition(Utils.utf8(key), 3), key, "v"))
+                        .get();
+                producer.send(new ProducerRecord<>("by-hand", 2, key, "v")).get();
+            }
+        }
+        String again = "{'topic':'by-hand','target':'%s','records':'2:%d'}";
+        for (int i = 0; i < 6; i++) {
+            byte[] key = Utils.utf8("k" + i);
+            String crc32 = "'partition':" + KeyPartitioner.CRC32.partition(key, 3);
+            String entered = "{'topic':'%s','key':'k" + i + "'}";
+            assertThat(console.post("produce", entered.formatted("by-crc32"))).contains(crc32);
+            assertThat(console.post("produce", entered.formatted("by-nobody")))
+                    .contains("'partition':" + KeyPartitioner.MURMUR2.partition(key, 3));
+            // One copy in another partition would leave no partitioner that fits.
+            assertThat(console.post("send-again", again.formatted("by-crc32", i)))
+                    .contains("'sent':1");
+            assertThat(console.post("send-again", again.formatted("by-hand", i)))
+                    .contains("'sent':1");
+        }
+        assertThat(console.get("topic?topic=by-hand")).contains("'end':22");
+        assertThat(console.post("send-again", "{'topic':'by-crc32','target':'by-hand','records':'0:0'}"))
+                .contains("'sent':0", "--keep-partitions");
     }
 
     @Test

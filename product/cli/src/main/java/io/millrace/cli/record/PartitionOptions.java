@@ -3,6 +3,7 @@ package io.millrace.cli.record;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
+import io.millrace.formats.KeyPartitioner;
 import io.millrace.sql.QueryException;
 import java.io.PrintWriter;
 import java.util.HashMap;
@@ -19,7 +20,12 @@ import picocli.CommandLine.Option;
 
 /** The options of {@code produce} and {@code replay} that put a key into the partition in which the topic's other producers put it. */
 final class PartitionOptions {
-    @Option(names = "--partitioner", paramLabel = "NAME", description = KeyPartitioner.HELP)
+    @Option(
+            names = "--partitioner",
+            paramLabel = "NAME",
+            description =
+                    "How a key chooses its partition: murmur2 as in Java, crc32 as in librdkafka (Python, kcat), or fnv1a as in Sarama."
+                            + " Default: the one that fits the latest records of the topic, or else murmur2.")
     @Nullable
     KeyPartitioner partitioner;
 
@@ -72,7 +78,7 @@ final class PartitionOptions {
             return;
         }
         try {
-            partitioner = KeySample.read(client, partitions).partitioner().orElse(null);
+            partitioner = LatestKeys.read(client, partitions).partitioner().orElse(null);
             fitsNoPartitioner = partitioner == null;
         } catch (TopicAuthorizationException _) {
             // A writer needs no permission to read, and then writes as Java's producer does.

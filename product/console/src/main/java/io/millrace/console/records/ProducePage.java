@@ -53,14 +53,13 @@ public record ProducePage(ConsoleView view) {
 
     public JsonObject send(ConsoleRequest request) throws ConsoleException, IOException {
         TopicImage topic = writable(request.text("topic"));
-        return write(
-                request,
-                topic,
-                new SimpleRecord(
-                        System.currentTimeMillis(),
-                        bytes(request, RecordPart.KEY),
-                        bytes(request, RecordPart.VALUE),
-                        headers(request)));
+        var entry = new SimpleRecord(
+                System.currentTimeMillis(),
+                bytes(request, RecordPart.KEY),
+                bytes(request, RecordPart.VALUE),
+                headers(request));
+        int named = namedPartition(request, topic);
+        return write(topic, named >= 0 ? named : partition(topic, new KeyPlacement(view, topic), entry, false), entry);
     }
 
     /**
@@ -74,13 +73,17 @@ public record ProducePage(ConsoleView view) {
         if (!positions.stream().allMatch(position -> position.matches("\\d{1,9}:\\d{1,18}"))) {
             throw new ConsoleException("Name up to " + COPIES_MAX + " records as PARTITION:OFFSET,...");
         }
+        var placement = new KeyPlacement(view, target);
         int sent = 0;
         try {
+            int named = namedPartition(request, target);
             for (String position : positions) {
                 String[] parts = position.split(":", 2);
                 TopicPartition partition = new TopicPartition(source.name(), Integer.parseInt(parts[0]));
+                int fixed = named < 0 && source.name().equals(target.name()) ? partition.partition() : named;
                 synchronized (COPYING) {
-                    write(request, target, copy(partition, Long.parseLong(parts[1])));
+                    SimpleRecord copy = copy(partition, Long.parseLong(parts[1]));
+                    write(target, fixed >= 0 ? fixed : partition(target, placement, copy, true), copy);
                 }
                 sent++;
             }
@@ -146,9 +149,7 @@ public record ProducePage(ConsoleView view) {
         return topic;
     }
 
-    private JsonObject write(ConsoleRequest request, TopicImage topic, SimpleRecord entry)
-            throws ConsoleException, IOException {
-        int partition = partition(request, topic, Utils.toNullableArray(entry.key()));
+    private JsonObject write(TopicImage topic, int partition, SimpleRecord entry) throws ConsoleException, IOException {
         var produce = LeaderClient.produceRequest(
                 topic.name(), Map.of(partition, MemoryRecords.withRecords(Compression.NONE, entry)), TIMEOUT_MS);
         int leader = ConsoleView.leader(topic, new TopicPartition(topic.name(), partition));
@@ -158,18 +159,22 @@ public record ProducePage(ConsoleView view) {
         return new JsonObject().put("partition", partition).put("offset", written.baseOffset());
     }
 
-    /** Chooses the same partition as Kafka's producers, unless the request names one. */
-    private static int partition(ConsoleRequest request, TopicImage topic, byte @Nullable [] key)
-            throws ConsoleException {
+    /** Returns -1 if the request names no partition. */
+    private static int namedPartition(ConsoleRequest request, TopicImage topic) throws ConsoleException {
         int count = topic.partitions().size();
         long wanted = request.number("partition", -1);
         if (wanted >= count) {
             throw new ConsoleException("The topic has only " + count + " partitions, the first one is 0");
         }
-        if (wanted >= 0) {
-            return (int) wanted;
-        }
-        return key == null ? ThreadLocalRandom.current().nextInt(count) : Utils.toPositive(Utils.murmur2(key)) % count;
+        return (int) Math.max(-1, wanted);
+    }
+
+    private static int partition(TopicImage topic, KeyPlacement placement, SimpleRecord entry, boolean isCopy)
+            throws ConsoleException, IOException {
+        byte[] key = Utils.toNullableArray(entry.key());
+        return key == null
+                ? ThreadLocalRandom.current().nextInt(topic.partitions().size())
+                : placement.partition(key, isCopy);
     }
 
     /** Encodes the key or value with the latest schema of {@code keySubject} or {@code valueSubject}, or else as UTF-8. */

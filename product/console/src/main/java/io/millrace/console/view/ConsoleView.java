@@ -135,7 +135,7 @@ public interface ConsoleView {
     /**
      * Fetches at most so many bytes below the last stable offset, from the batch that contains an offset. The last batch may be incomplete, also if it is the first.
      *
-     * @param again whether this completes such a first batch. That counts for the quota but is not refused, or it could never be read
+     * @param again whether this completes such a first batch, or another bounded read. That counts for the quota but is not refused, or it could never be read
      * @throws ThrottledException if the user has to wait for the quota of the leader
      */
     PartitionData fetch(TopicPartition id, long offset, int maxBytes, boolean again) throws IOException;

@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.formats;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,4 +1,4 @@
-package io.millrace.cli.record;
+package io.millrace.formats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

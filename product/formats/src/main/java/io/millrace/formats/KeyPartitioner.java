@@ -1,11 +1,11 @@
-package io.millrace.cli.record;
+package io.millrace.formats;
 
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /** The ways in which Kafka's clients find the partition of a key. */
-enum KeyPartitioner {
+public enum KeyPartitioner {
     /** The default of the Java client, which the producer applies itself. */
     MURMUR2,
     /** The default of librdkafka. */
@@ -13,22 +13,23 @@ enum KeyPartitioner {
     /** The default of Sarama. */
     FNV1A;
 
-    static final String HELP =
-            "How a key chooses its partition: murmur2 as in Java, crc32 as in librdkafka (Python, kcat), or fnv1a as in Sarama."
-                    + " Default: the one that fits the latest records of the topic, or else murmur2.";
-
     private static final int FNV_OFFSET_BASIS = 0x811c9dc5;
     private static final int FNV_PRIME = 0x01000193;
 
     /** Returns the record with the partition of its key, unless the producer or the user chooses that. May wait for the topic's metadata. */
-    ProducerRecord<byte[], byte[]> place(ProducerRecord<byte[], byte[]> next, Producer<byte[], byte[]> producer) {
+    public ProducerRecord<byte[], byte[]> place(
+            ProducerRecord<byte[], byte[]> next, Producer<byte[], byte[]> producer) {
         if (this == MURMUR2 || next.key() == null || next.partition() != null) {
             return next;
         }
         int partition =
-                (int) (hash(next.key()) % producer.partitionsFor(next.topic()).size());
+                partition(next.key(), producer.partitionsFor(next.topic()).size());
         return new ProducerRecord<>(
                 next.topic(), partition, next.timestamp(), next.key(), next.value(), next.headers());
+    }
+
+    public int partition(byte[] key, int partitionCount) {
+        return (int) (hash(key) % partitionCount);
     }
 
     /** The partition is the remainder of this number by the number of partitions. */

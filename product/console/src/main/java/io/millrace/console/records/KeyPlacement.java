@@ -1,0 +1,88 @@
+package io.millrace.console.records;
+
+import io.millrace.broker.lag.LeaderLogs.Range;
+import io.millrace.console.view.ConsoleException;
+import io.millrace.console.view.ConsoleView;
+import io.millrace.formats.KeyPartitioner;
+import io.millrace.formats.KeySample;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.LeaderClient;
+import io.millrace.protocol.records.FetchedBatches;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.Utils;
+
+/** Finds the partition in which the producers of a topic put a key. Reads the topic's latest keys once. For one request. */
+final class KeyPlacement implements FetchedBatches.Visitor {
+    private static final int FETCH_BYTES = 16 << 10;
+
+    private final ConsoleView view;
+    private final TopicImage topic;
+    private final Set<KeySample.Key> keys = new HashSet<>();
+    private boolean isSampled;
+
+    KeyPlacement(ConsoleView view, TopicImage topic) {
+        this.view = view;
+        this.topic = topic;
+    }
+
+    /** @param isCopy true if the record was read from a topic, so that its key must stay with its earlier records */
+    int partition(byte[] key, boolean isCopy) throws ConsoleException, IOException {
+        int count = topic.partitions().size();
+        // A writer needs no permission to read, and then writes as Java's producer does.
+        if (!isSampled && count > 1 && view.allows(AclOperation.READ, ResourceType.TOPIC, topic.name())) {
+            sample();
+        }
+        isSampled = true;
+        Optional<KeyPartitioner> found = new KeySample(count, keys).partitioner();
+        if (isCopy && found.isEmpty()) {
+            throw new ConsoleException("The latest keys of " + topic.name()
+                    + " fit neither murmur2, crc32 nor fnv1a, so a key could end up in two partitions. Use 'millrace replay'"
+                    + " with --keep-partitions or --partitioner murmur2");
+        }
+        return found.orElse(KeyPartitioner.MURMUR2).partition(key, count);
+    }
+
+    private void sample() throws IOException {
+        var logs = view.ranges(IntStream.range(0, topic.partitions().size())
+                .mapToObj(index -> new TopicPartition(topic.name(), index))
+                .toList());
+        for (var log : logs.entrySet().stream()
+                .filter(each -> each.getValue().start() < each.getValue().end())
+                .limit(KeySample.PARTITIONS_MAX)
+                .toList()) {
+            read(log.getKey(), log.getValue());
+        }
+    }
+
+    /** Counts for the user's quota without being refused: a part of the sample could suggest another partitioner. */
+    private void read(TopicPartition partition, Range log) throws IOException {
+        long from = Math.max(log.start(), log.end() - KeySample.RECORDS_PER_PARTITION);
+        var page = view.fetch(partition, from, FETCH_BYTES, true);
+        new FetchedBatches(partition.partition(), from, log.end(), this)
+                .read(
+                        LeaderClient.records(page),
+                        Objects.requireNonNullElse(page.abortedTransactions(), List.of()),
+                        (offset, size) -> LeaderClient.records(view.fetch(partition, offset, size, true)));
+    }
+
+    @Override
+    public boolean visit(int partition, Record entry) {
+        KeySample.Key.find(partition, Utils.toNullableArray(entry.key())).ifPresent(keys::add);
+        return true;
+    }
+
+    @Override
+    public long heapBytes(long recordBytes, long headerBytes) {
+        return recordBytes;
+    }
+}

@@ -1,0 +1,57 @@
+package io.millrace.formats;
+
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The latest keys of a topic, which show the partitioner of its producers. */
+public record KeySample(int partitionCount, Set<Key> keys) {
+    public static final int PARTITIONS_MAX = 8;
+    public static final int RECORDS_PER_PARTITION = 16;
+
+    /** A partitioner that fits by chance less than once in so many topics counts as proven. */
+    private static final int ODDS_MIN = 1_000;
+
+    public record Key(int partition, Map<KeyPartitioner, Long> hashes) {
+        /** Leaves out an empty key, which some clients spread at random. */
+        public static Optional<Key> find(int partition, byte @Nullable [] key) {
+            return key == null || key.length == 0 ? Optional.empty() : Optional.of(of(partition, key));
+        }
+
+        static Key of(int partition, byte[] key) {
+            return new Key(
+                    partition,
+                    Stream.of(KeyPartitioner.values()).collect(Collectors.toMap(each -> each, each -> each.hash(key))));
+        }
+
+        boolean fits(KeyPartitioner partitioner, int partitionCount) {
+            return Objects.requireNonNull(hashes.get(partitioner)) % partitionCount == partition;
+        }
+    }
+
+    /** Returns the partitioner that explains all keys, and murmur2 in doubt. Keys may be from before the topic got more partitions. */
+    public Optional<KeyPartitioner> partitioner() {
+        Optional<KeyPartitioner> exact = first(each -> fits(each, partitionCount));
+        if (exact.isPresent() && Math.pow(partitionCount, keys.size()) >= ODDS_MIN) {
+            return exact;
+        }
+        Optional<KeyPartitioner> grown =
+                first(each -> IntStream.rangeClosed(1, partitionCount).anyMatch(earlier -> fits(each, earlier)));
+        return grown.filter(KeyPartitioner.MURMUR2::equals).or(() -> exact).or(() -> grown);
+    }
+
+    private boolean fits(KeyPartitioner partitioner, int earlierCount) {
+        return keys.stream()
+                .allMatch(key -> key.fits(partitioner, partitionCount) || key.fits(partitioner, earlierCount));
+    }
+
+    private static Optional<KeyPartitioner> first(Predicate<KeyPartitioner> condition) {
+        return Stream.of(KeyPartitioner.values()).filter(condition).findFirst();
+    }
+}

@@ -35,7 +35,10 @@ final class AclOptions {
     @Nullable
     String principal;
 
-    @Option(names = "--host", paramLabel = "ADDRESS", description = "Only for clients with this address.")
+    @Option(
+            names = "--host",
+            paramLabel = "ADDRESS",
+            description = "Only for clients with this IP address, or in a range such as 10.0.0.0/8.")
     @Nullable
     String host;
 

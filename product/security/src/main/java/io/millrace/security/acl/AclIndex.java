@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
@@ -30,7 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class AclIndex {
     public static final AclIndex EMPTY = new AclIndex(List.of());
 
-    private static final String ANY_HOST = "*";
     private static final String ANY_NAME = "*";
     private static final KafkaPrincipal ANY_USER = new KafkaPrincipal(KafkaPrincipal.USER_TYPE, ANY_NAME);
 
@@ -40,7 +40,8 @@ public final class AclIndex {
     public AclIndex(Collection<AclBinding> acls) {
         for (AclBinding acl : acls) {
             KafkaPrincipal principal = Principals.parse(acl.entry().principal());
-            Rule rule = new Rule(acl, AclDecision.by(acl));
+            Rule rule = new Rule(
+                    acl, AclDecision.by(acl), AclHosts.matcher(acl.entry().host()));
             ResourceType type = acl.pattern().resourceType();
             rules.computeIfAbsent(principal, key -> new EnumMap<>(ResourceType.class))
                     .computeIfAbsent(type, key -> new Patterns())
@@ -164,15 +165,14 @@ public final class AclIndex {
         };
     }
 
-    private record Rule(AclBinding acl, AclDecision decision) {
+    private record Rule(AclBinding acl, AclDecision decision, Predicate<String> hosts) {
         boolean isFor(String host, AclOperation asked) {
             AclOperation operation = acl.entry().operation();
             return (operation == asked || operation == AclOperation.ALL) && isForHost(host);
         }
 
         boolean isForHost(String host) {
-            String allowed = acl.entry().host();
-            return allowed.equals(ANY_HOST) || allowed.equals(host);
+            return hosts.test(host);
         }
     }
 

@@ -30,9 +30,15 @@ public final class AclPatterns {
 
     /** Explains why a pattern matches less than it seems to; empty for an ordinary one. */
     public static Optional<String> warning(ResourcePattern pattern) {
-        return hasPlainAsterisk(pattern)
-                ? Optional.of("The asterisk in '" + pattern.name() + "' is no wildcard. Write each name, or a prefix"
-                        + " with one asterisk at its end, such as 'hr.*'.")
+        String name = pattern.name();
+        String advice = " Write each name, or a prefix with one asterisk at its end, such as 'hr.*'.";
+        if (hasPlainAsterisk(pattern)) {
+            return Optional.of("The asterisk in '" + name + "' is no wildcard." + advice);
+        }
+        boolean isTopic = pattern.resourceType() == ResourceType.TOPIC && !name.startsWith(SubjectAcls.PREFIX);
+        return isTopic && !name.matches("[\\w.*-]*")
+                ? Optional.of("'" + name + "' matches no topic, because their names have only ASCII letters, digits,"
+                        + " '.', '_' and '-'." + advice)
                 : Optional.empty();
     }
 
@@ -48,6 +54,7 @@ public final class AclPatterns {
         }
         return warning(acl.pattern())
                 .or(() -> Principals.warning(acl.entry().principal()))
+                .or(() -> AclHosts.warning(acl.entry().host()))
                 .map(reason -> "This denial would protect nothing. " + reason);
     }
 }

@@ -103,6 +103,48 @@ class AuthorizerTest {
         assertThat(decide(ANN, asked, "t").allowed()).isEqualTo(allowed);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "10.0.0.1, 10.0.0.1, true",
+        "10.0.0.1, 10.0.0.11, false",
+        "10.0.0.0/8, 10.200.0.1, true",
+        "10.0.0.0/8, 11.0.0.1, false",
+        "192.168.1.128/25, 192.168.1.127, false",
+        "192.168.1.128/25, 192.168.1.255, true",
+        "0.0.0.0/0, 200.1.1.1, true",
+        "0.0.0.0/0, 0:0:0:0:0:0:0:1, false",
+        "10.0.0.0/33, 10.0.0.0, false",
+        "::1, 0:0:0:0:0:0:0:1, true",
+        "::1, 0.0.0.1, false",
+        "2001:DB8::/32, 2001:db8:0:0:0:0:0:7, true",
+        "fe80::/10, fe80:0:0:0:0:0:0:1%9, true",
+        "fe80:0:0:0:0:0:0:1%2, fe80:0:0:0:0:0:0:1%9, false",
+        "10.0.0.0/8, '', false",
+        "localhost, 127.0.0.1, false"
+    })
+    void matchesHostsByAddressAndRange(String host, String client, boolean matches) {
+        var topic = new ResourcePattern(ResourceType.TOPIC, "t", PatternType.LITERAL);
+        authorizer.update(
+                List.of(
+                        new AclBinding(
+                                topic,
+                                new AccessControlEntry("User:ann", host, AclOperation.READ, AclPermissionType.ALLOW)),
+                        allow("bob", AclOperation.READ, PatternType.LITERAL, "t"),
+                        new AclBinding(
+                                topic,
+                                new AccessControlEntry("User:bob", host, AclOperation.READ, AclPermissionType.DENY))),
+                true);
+
+        assertThat(authorizer
+                        .decide(ANN, client, AclOperation.READ, ResourceType.TOPIC, "t")
+                        .allowed())
+                .isEqualTo(matches);
+        assertThat(authorizer
+                        .decide(BOB, client, AclOperation.READ, ResourceType.TOPIC, "t")
+                        .allowed())
+                .isEqualTo(!matches);
+    }
+
     @Test
     void denyWinsOverAllowButImpliesNothing() {
         AclBinding deny = deny("*", AclOperation.READ, PatternType.PREFIXED, "secret");

@@ -9,7 +9,6 @@ import io.millrace.cli.apply.plan.Section;
 import io.millrace.formats.schema.SchemaReference;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -414,10 +413,20 @@ class PlanTest {
     }
 
     @Test
+    void keepsTheTopicsThatANewSinkMatchesWithARegularExpression() {
+        ModelCluster cluster = ModelCluster.of("topics: {a.in: , a.inner: }");
+        String sink = "a.c: {config: {connector.class: C, topics.regex: 'a[.]i.'}}";
+
+        assertThat(texts(cluster.plan("{prefixes: a., topics: {}, connectors: {" + sink + "}}", true)
+                        .removals()))
+                .containsExactly("delete topic a.inner");
+    }
+
+    @Test
     void prunesATopicOfAConnectorOnlyWithThatConnector() {
         ModelCluster cluster = ModelCluster.of(
                 "{topics: {a.cdc: , a.sums: , a.old: }, connectors: {a.c: {config: {connector.class: C}}}}");
-        cluster.connectors.topics().put("a.c", Set.of("a.cdc"));
+        cluster.connectors.topics().put("a.c", "a.cdc"::equals);
         String query = "sql-q: {config: {connector.class: Query, into: a.sums}}";
 
         assertThat(texts(cluster.plan("{prefixes: a., topics: {}}", true).changes()))

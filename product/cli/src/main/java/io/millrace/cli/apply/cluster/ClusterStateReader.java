@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
@@ -311,10 +312,11 @@ public final class ClusterStateReader {
             return; // a team must be able to prune its own topics, and has no connectors
         }
         for (ConnectorList.Row row : rows) {
-            Set<String> used =
-                    connectors.topics().computeIfAbsent(row.connector().name(), _ -> new HashSet<>());
-            used.addAll(row.connector().topics());
-            used.addAll(new ConnectorSpec(Optional.empty(), row.connector().config()).topics());
+            Predicate<String> used = new ConnectorSpec(
+                            Optional.empty(), row.connector().config())
+                    .topics()
+                    .or(Set.copyOf(row.connector().topics())::contains);
+            connectors.topics().merge(row.connector().name(), used, Predicate::or);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 
 /**
  * The properties of a cluster that decide which changes it allows, and what they do.
@@ -43,7 +44,7 @@ public record ClusterTraits(
      * @param topics those that each connector uses, also one outside the prefixes. Read only for pruning topics
      */
     public record Connectors(
-            Map<String, String> problems, Map<String, String> uncompared, Map<String, Set<String>> topics) {
+            Map<String, String> problems, Map<String, String> uncompared, Map<String, Predicate<String>> topics) {
         public static Connectors empty() {
             return new Connectors(new HashMap<>(), new HashMap<>(), new TreeMap<>());
         }

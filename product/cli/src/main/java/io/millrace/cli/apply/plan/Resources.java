@@ -14,6 +14,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.regex.PatternSyntaxException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AclBinding;
@@ -93,15 +96,23 @@ public record Resources(
 
     /** @param config without the name */
     public record ConnectorSpec(Optional<String> workers, Map<String, String> config) {
-        /** The topics that the configuration names. */
-        public Set<String> topics() {
+        /** Returns a test for the topics that the configuration names, or matches with {@code topics.regex}. */
+        public Predicate<String> topics() {
             Stream<String> named = config.entrySet().stream()
                     .filter(setting -> setting.getKey().matches("(.*\\.)?topics?(\\.name)?|into|dead\\.letters"))
                     .flatMap(setting -> Stream.of(setting.getValue().split(",", -1)));
             Stream<String> ofQuery = Stream.ofNullable(config.get(SubmittedQuery.GROUP))
                     .filter(_ -> SubmittedQuery.isQuery(config))
                     .map(group -> TeamLimits.DEAD_LETTERS + group);
-            return Stream.concat(named, ofQuery).map(String::strip).collect(Collectors.toSet());
+            Set<String> names = Stream.concat(named, ofQuery).map(String::strip).collect(Collectors.toSet());
+            try {
+                return Pattern.compile(config.getOrDefault("topics.regex", "").strip())
+                        .asMatchPredicate()
+                        .or(names::contains);
+            } catch (PatternSyntaxException invalid) {
+                return names
+                        ::contains; // the workers refuse the connector, which stops the run before it deletes a topic
+            }
         }
     }
 }

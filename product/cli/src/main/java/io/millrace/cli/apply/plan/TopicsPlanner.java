@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.internals.Topic;
 
@@ -35,27 +37,26 @@ record TopicsPlanner(PlanDraft draft) {
             }
             create(id, wanted);
         });
-        Map<String, String> connectors = connectorsByTopic();
+        Map<String, Predicate<String>> connectors = topicsByConnector();
         for (String name : draft.surplus(Section.TOPICS, Resources::topics)) {
             if (!used.contains(name) && !ForeignTopics.contains(name)) {
-                prune(new ResourceId(Section.TOPICS, name), Optional.ofNullable(connectors.get(name)));
+                prune(
+                        new ResourceId(Section.TOPICS, name),
+                        connectors.entrySet().stream()
+                                .filter(each -> each.getValue().test(name))
+                                .map(Map.Entry::getKey)
+                                .findFirst());
             }
         }
     }
 
-    /** One of the connectors and submitted queries that use a topic, of those that exist after the plan. */
-    private Map<String, String> connectorsByTopic() {
-        Map<String, String> users = new HashMap<>();
-        Set<String> pruned = Set.copyOf(draft.surplus(Section.CONNECTORS, Resources::connectors));
-        draft.cluster.connectors().topics().forEach((connector, topics) -> {
-            if (!pruned.contains(connector)) {
-                topics.forEach(topic -> users.put(topic, connector));
-            }
-        });
-        draft.wanted
-                .connectors()
-                .forEach((connector, spec) -> spec.topics().forEach(topic -> users.put(topic, connector)));
-        return users;
+    /** Returns a test for the topics of each connector and submitted query that exists after the plan. */
+    private Map<String, Predicate<String>> topicsByConnector() {
+        Map<String, Predicate<String>> topics =
+                new TreeMap<>(draft.cluster.connectors().topics());
+        draft.surplus(Section.CONNECTORS, Resources::connectors).forEach(topics::remove);
+        draft.wanted.connectors().forEach((connector, spec) -> topics.merge(connector, spec.topics(), Predicate::or));
+        return topics;
     }
 
     private void prune(ResourceId id, Optional<String> connector) {

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import com.fasterxml.jackson.databind.node.TextNode;
 import io.millrace.connect.converter.value.AllowedLosses;
 import io.millrace.connect.converter.value.ConnectValues;
+import io.millrace.connect.converter.value.OptionalDefaults;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.formats.schema.SchemaLimits;
@@ -26,7 +27,7 @@ import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
 
 /** Decodes JSON as values of a schema of Connect. An absent property gets the default, and null stays null. */
-record JsonPayloadReader(Schema schema, AllowedLosses losses) implements PayloadReader {
+record JsonPayloadReader(Schema schema, OptionalDefaults defaults, AllowedLosses losses) implements PayloadReader {
     static final ObjectReader EXACT = SchemaJson.reader(4 * SchemaLimits.DEPTH_MAX)
             .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
             .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
@@ -34,12 +35,13 @@ record JsonPayloadReader(Schema schema, AllowedLosses losses) implements Payload
     @Override
     public SchemaAndValue read(FramedBytes.Payload payload) throws IOException {
         JsonNode json = EXACT.readTree(Utils.toArray(payload.bytes()));
-        return new SchemaAndValue(schema, value(schema, json, losses));
+        return new SchemaAndValue(schema, value(schema, json));
     }
 
-    static @Nullable Object value(Schema schema, JsonNode json, AllowedLosses losses) {
+    @Nullable
+    Object value(Schema schema, JsonNode json) {
         if (json.isMissingNode()) {
-            return ConnectValues.orDefault(schema, schema.defaultValue());
+            return ConnectValues.orDefault(schema, defaults.of(schema));
         }
         if (json.isNull()) {
             if (!schema.isOptional()) {
@@ -48,17 +50,17 @@ record JsonPayloadReader(Schema schema, AllowedLosses losses) implements Payload
             return null;
         }
         try {
-            return ConnectValues.toLogical(schema, present(schema, json, losses));
+            return ConnectValues.toLogical(schema, present(schema, json));
         } catch (ArithmeticException | IllegalArgumentException e) {
             throw new DataException(SchemaJson.excerpt(json) + " does not fit its schema: " + e.getMessage(), e);
         }
     }
 
-    private static Object present(Schema schema, JsonNode json, AllowedLosses losses) {
+    private Object present(Schema schema, JsonNode json) {
         return switch (schema.type()) {
             case INT8, INT16, INT32, INT64 -> ConnectValues.integer(schema.type(), integer(json));
-            case FLOAT32 -> floating(json, number(json).floatValue(), losses);
-            case FLOAT64 -> floating(json, number(json).doubleValue(), losses);
+            case FLOAT32 -> floating(json, number(json).floatValue());
+            case FLOAT64 -> floating(json, number(json).doubleValue());
             case BOOLEAN -> expect(json, json.isBoolean(), "a boolean").booleanValue();
             case STRING ->
                 JsonSchemaMapping.isJsonText(schema)
@@ -71,12 +73,11 @@ record JsonPayloadReader(Schema schema, AllowedLosses losses) implements Payload
                                 .decode(expect(json, json.isTextual(), "Base64").textValue());
             case ARRAY -> {
                 List<@Nullable Object> list = new ArrayList<>();
-                expect(json, json.isArray(), "an array")
-                        .forEach(each -> list.add(value(schema.valueSchema(), each, losses)));
+                expect(json, json.isArray(), "an array").forEach(each -> list.add(value(schema.valueSchema(), each)));
                 yield list;
             }
-            case MAP -> map(schema, expect(json, json.isContainerNode(), "a map"), losses);
-            case STRUCT -> struct(schema, expect(json, json.isObject(), "an object"), losses);
+            case MAP -> map(schema, expect(json, json.isContainerNode(), "a map"));
+            case STRUCT -> struct(schema, expect(json, json.isObject(), "an object"));
         };
     }
 
@@ -92,7 +93,7 @@ record JsonPayloadReader(Schema schema, AllowedLosses losses) implements Payload
                 .longValue();
     }
 
-    private static Number floating(JsonNode json, Number nearest, AllowedLosses losses) {
+    private Number floating(JsonNode json, Number nearest) {
         if (Double.isInfinite(nearest.doubleValue())) {
             throw new ArithmeticException("it is too large");
         }
@@ -125,25 +126,24 @@ record JsonPayloadReader(Schema schema, AllowedLosses losses) implements Payload
         return json;
     }
 
-    private static Object map(Schema schema, JsonNode json, AllowedLosses losses) {
+    private Object map(Schema schema, JsonNode json) {
         Map<@Nullable Object, @Nullable Object> map = new LinkedHashMap<>();
         if (json.isObject()) {
-            json.forEachEntry((key, value) -> map.put(
-                    value(schema.keySchema(), new TextNode(key), losses), value(schema.valueSchema(), value, losses)));
+            json.forEachEntry((key, value) ->
+                    map.put(value(schema.keySchema(), new TextNode(key)), value(schema.valueSchema(), value)));
         } else {
             json.forEach(entry -> map.put(
-                    value(schema.keySchema(), entry.path("key"), losses),
-                    value(schema.valueSchema(), entry.path("value"), losses)));
+                    value(schema.keySchema(), entry.path("key")), value(schema.valueSchema(), entry.path("value"))));
         }
         return map;
     }
 
-    private static Struct struct(Schema schema, JsonNode json, AllowedLosses losses) {
+    private Struct struct(Schema schema, JsonNode json) {
         json.forEachEntry((name, _) -> {
             if (schema.field(name) == null && !losses.fields()) {
                 throw AllowedLosses.droppedField("the property " + SchemaJson.excerpt(new TextNode(name)));
             }
         });
-        return ConnectValues.struct(schema, field -> value(field.schema(), json.path(field.name()), losses));
+        return ConnectValues.struct(schema, field -> value(field.schema(), json.path(field.name())));
     }
 }

@@ -22,6 +22,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.connect.converter.JsonSchemaReferences.Target;
 import io.millrace.connect.converter.value.AllowedLosses;
 import io.millrace.connect.converter.value.ConnectValues;
+import io.millrace.connect.converter.value.OptionalDefaults;
 import io.millrace.connect.converter.value.SchemaAttributes;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaJson;
@@ -81,7 +82,8 @@ final class JsonSchemaMapping {
         this.isOfConverter = root.findValue(JsonPayloadWriter.INDEX) != null;
     }
 
-    static Schema of(SchemaText text, boolean hasConfluentsName) throws InvalidSchemaException {
+    static JsonPayloadReader reader(SchemaText text, boolean hasConfluentsName, AllowedLosses losses)
+            throws InvalidSchemaException {
         JsonNode document = SchemaJson.read(JsonPayloadReader.EXACT, text.text());
         var mapping = new JsonSchemaMapping(document, text.imports(), hasConfluentsName);
         Schema schema = mapping.map(document, document, false);
@@ -93,7 +95,9 @@ final class JsonSchemaMapping {
         if (hasConfluentsName) {
             refuseJsonText(schema, "the value");
         }
-        return schema;
+        // The defaults of a source's columns stay, so that a sink creates the same columns.
+        var defaults = new OptionalDefaults();
+        return new JsonPayloadReader(mapping.isOfConverter ? schema : defaults.removeFrom(schema), defaults, losses);
     }
 
     static boolean isJsonText(Schema schema) {
@@ -103,7 +107,7 @@ final class JsonSchemaMapping {
     /** Confluent's converter has no JSON text. It maps such parts to structs, or leaves them out. */
     private static void refuseJsonText(Schema schema, String place) {
         if (isJsonText(schema)) {
-            throw new UnmatchedMappingException(place + ", whose schema has no single type,");
+            throw new UnmatchedMappingException(place + ", which allows values of several types,");
         } else if (schema.type() == Schema.Type.STRUCT) {
             schema.fields().forEach(field -> refuseJsonText(field.schema(), "the property '" + field.name() + "'"));
         } else if (!schema.type().isPrimitive()) {
@@ -353,8 +357,8 @@ final class JsonSchemaMapping {
             return schema.defaultValue() == null ? schema : ConnectValues.withDefault(schema, null);
         }
         try {
-            return ConnectValues.withDefault(
-                    schema, JsonPayloadReader.value(schema, value, new AllowedLosses(false, true)));
+            var reader = new JsonPayloadReader(schema, new OptionalDefaults(), new AllowedLosses(false, true));
+            return ConnectValues.withDefault(schema, reader.value(schema, value));
         } catch (DataException e) {
             // JSON Schema allows a default that does not fit its schema.
             LOG.warn("Ignoring a default of a JSON Schema: {}", e.getMessage());

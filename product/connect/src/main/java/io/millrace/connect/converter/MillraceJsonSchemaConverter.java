@@ -55,6 +55,6 @@ public class MillraceJsonSchemaConverter extends RegistryConverter {
     @Override
     final PayloadReader reader(SchemaText text, ParsedSchema schema, ConverterSettings settings)
             throws InvalidSchemaException {
-        return new JsonPayloadReader(JsonSchemaMapping.of(text, hasConfluentsName()), settings.allowedLosses());
+        return JsonSchemaMapping.reader(text, hasConfluentsName(), settings.allowedLosses());
     }
 }

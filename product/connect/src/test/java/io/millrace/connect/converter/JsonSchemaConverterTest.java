@@ -25,10 +25,13 @@ import java.util.stream.IntStream;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.connect.data.Decimal;
 import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.json.JsonConverter;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.transforms.InsertField;
 import org.assertj.core.api.InstanceOfAssertFactories;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -318,6 +321,22 @@ class JsonSchemaConverterTest extends ConverterContract {
 
         assertThat(row.get("one")).isEqualTo("{\"a\":1}");
         assertThat(row.get("all")).isEqualTo(Map.of("b", "2"));
+    }
+
+    @Test
+    void keepsNullThroughATransformationAndGivesAnAbsentPropertyItsDefault() throws IOException {
+        var schema = new SchemaSource(SchemaType.JSON, """
+                {"type": "object", "properties": {"empty": {"type": ["string", "null"], "default": "none"},
+                                                  "absent": {"type": ["string", "null"], "default": "none"}}}""");
+        SchemaAndValue row = read(framed(schema, "{\"empty\": null}"));
+
+        try (var transformation = new InsertField.Value<SinkRecord>()) {
+            transformation.configure(Map.of("topic.field", "topic"));
+            SinkRecord changed = transformation.apply(new SinkRecord("t", 0, null, null, row.schema(), row.value(), 0));
+
+            assertThat(((Struct) changed.value()).get("empty")).isNull();
+            assertThat(((Struct) changed.value()).get("absent")).isEqualTo("none");
+        }
     }
 
     @Test

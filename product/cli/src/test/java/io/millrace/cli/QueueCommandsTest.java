@@ -125,17 +125,15 @@ class QueueCommandsTest {
     }
 
     @Test
-    void refusesSettingsWithWhichRetentionDeletesJobsWhileTheyWait() {
+    void refusesATopicThatDeletesJobsWhileTheyWait() {
         String create = "queue create late --topic late ";
-        String finding = "deletes it after 3196800000 ms";
+        commands.run("topic create late -c cleanup.policy=compact");
 
-        assertThat(commands.run(ExitCode.FAILED, create + "--delay 37d")).contains("can wait 3197311000 ms", finding);
+        assertThat(commands.run(ExitCode.FAILED, create.strip())).contains("cleanup.policy=delete");
         assertThat(commands.run("topic list")).doesNotContain("dlq.late");
-        assertThat(commands.run(create + "--delay 36d")).doesNotContain(finding);
-        assertThat(commands.run(create + "--delay 37d --allow-loss")).contains(finding);
-        commands.run("config set --topic late retention.ms=-1");
-        commands.run("config set --topic dlq.late retention.ms=-1");
-        assertThat(commands.run(create + "--delay 37d")).doesNotContain("deletes it");
+        assertThat(commands.run(create + "--allow-loss")).contains("cleanup.policy=delete");
+        commands.run("config set --topic late cleanup.policy=delete");
+        assertThat(commands.run(create + "--delay 90d")).doesNotContain("deletes");
         commands.run("config set --topic late retention.bytes=5000000");
         assertThat(commands.run(ExitCode.FAILED, create.strip())).contains("retention.bytes=-1");
     }
@@ -148,8 +146,8 @@ class QueueCommandsTest {
         assertThat(commands.run("doctor --group brief --observe 1")).containsPattern("ok +retention");
 
         commands.run("config set --topic brief retention.ms=500000");
-        commands.run("queue create brief --delay 31d");
-        String warning = "group brief can wait 2678911000 ms, but topic brief deletes it after 2592500000 ms";
+        commands.run("config set --group brief errors.deadletterqueue.topic.name=");
+        String warning = "group brief can wait 511000 ms, but topic brief deletes it after 500000 ms";
         assertThat(commands.run("doctor --group brief --observe 1")).contains(warning);
         InProcessCommands.eventually(() -> assertThat(commands.run("doctor")).contains(warning));
         InProcessCommands.eventually(() -> assertThat(groupPage("brief")).contains(warning));

@@ -14,6 +14,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
@@ -28,8 +29,18 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("system")
 class QueueFailoverTest {
     private static final TopicPartition JOBS = new TopicPartition("jobs", 0);
-    private static final Map<String, String> SETTINGS =
-            Map.of("http.listen", "127.0.0.1:0", "num.partitions", "1", "group.share.assignment.interval.ms", "0");
+    private static final String FIRST_SEGMENT = "00000000000000000000.log";
+    private static final Map<String, String> SETTINGS = Map.of(
+            "http.listen",
+            "127.0.0.1:0",
+            "num.partitions",
+            "1",
+            "log.retention.check.interval.ms",
+            "200",
+            "log.segment.delete.delay.ms",
+            "0",
+            "group.share.assignment.interval.ms",
+            "0");
 
     @AutoClose
     private final HttpClient http = HttpClient.newHttpClient();
@@ -63,6 +74,32 @@ class QueueFailoverTest {
             settle(first, 1, "accept");
 
             assertJobsReturnAfterQueueCreate(first, 1);
+        }
+    }
+
+    @Test
+    void followerSparesTheJobsThatItsLeaderSpares(@TempDir Path folder) throws IOException {
+        try (BrokerServer first = InProcessCommands.broker(folder.resolve("0"), SETTINGS);
+                BrokerServer _ = join(folder.resolve("1"), first);
+                Admin admin = admin(first)) {
+            var commands = InProcessCommands.of(first);
+            for (String topic : List.of("jobs", "unread")) {
+                eventually(() -> commands.run("topic create " + topic + " --replication-factor 2 -c retention.ms=-1"));
+                post(first, "topics/" + topic + "/records", "job");
+            }
+            commands.run("queue create workers --topic jobs");
+
+            commands.run("config set --topic jobs retention.ms=1");
+            commands.run("config set --topic unread retention.ms=1");
+
+            for (String broker : List.of("0", "1")) {
+                Path topics = folder.resolve(broker).resolve("topics");
+                eventually(() ->
+                        assertThat(topics.resolve("unread-0/" + FIRST_SEGMENT)).doesNotExist());
+                assertThat(topics.resolve("jobs-0/" + FIRST_SEGMENT)).isNotEmptyFile();
+            }
+            LeaderMoves.toOtherReplica(admin, JOBS);
+            settle(first, 0, "accept");
         }
     }
 

@@ -287,32 +287,56 @@ class QueueLossesTest {
         sendAged("old", 8, "job");
 
         assertThat(commands.run(ExitCode.FAILED, "doctor --group old --observe 1"))
-                .containsPattern("group old has waited \\d+ ms, but topic old deletes it after 3196800000 ms");
+                .containsPattern(
+                        "group old has waited \\d+ ms, and keeps topic old from deleting records after 604800000 ms");
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void retentionSparesUnfinishedJobsForThirtyDays(boolean isTiered) {
+    void retentionSparesJobsUntilTheyAreFinished(boolean isTiered) {
         String queue = "held-" + isTiered;
         List<String> topics = List.of(queue, "unread-" + queue);
         for (String topic : topics) {
             commands.run("topic create " + topic
                     + " -c retention.ms=-1 -c segment.bytes=1048576 -c remote.storage.enable=" + isTiered);
-            List.of(38, 36, 8, 0).forEach(days -> sendAged(topic, days, "x".repeat(600_000)));
+            List.of(400, 36, 8, 0).forEach(days -> sendAged(topic, days, "x".repeat(600_000)));
         }
         commands.run("queue create " + queue + " --topic " + queue);
 
         topics.forEach(topic -> commands.run("config set --topic " + topic + " retention.ms=604800000"));
 
         awaitLogStart("unread-" + queue, 3);
-        awaitLogStart(queue, 1);
-
-        settle(queue, queue, "accept", 1);
+        settle(queue, queue, "accept", 2);
 
         awaitLogStart(queue, 2);
         assertThat(post("queues/" + queue + "/receive?wait=50s&topic=" + queue, "")
                         .findValuesAsText("offset"))
                 .containsExactly("2");
+    }
+
+    @Test
+    void deletingAQueueLetsRetentionDeleteItsJobs() {
+        commands.run("queue create abandoned --topic abandoned");
+        sendAged("abandoned", 8, "job");
+
+        commands.run("group delete abandoned --yes");
+
+        awaitLogStart("abandoned", 1);
+    }
+
+    @Test
+    void queueOfAnotherTeamDoesNotUseUpTheStoredBytesOfAPrefix() {
+        commands.run("queue create green.workers --topic green.own");
+        commands.run("queue create outsider --topic green.read");
+        sendAged("green.own", 8, "x".repeat(460_000));
+        sendAged("green.read", 8, "x".repeat(460_000));
+
+        commands.run("quota set --prefix green. stored.bytes=1000000");
+
+        awaitLogStart("green.read", 1);
+        assertThat(post("queues/green.workers/receive?wait=50s&topic=green.own", "")
+                        .findValuesAsText("offset"))
+                .containsExactly("0");
     }
 
     private void awaitLogStart(String topic, long offset) {

@@ -2,6 +2,7 @@ package io.millrace.server;
 
 import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.admin.AdoptOperation;
+import io.millrace.broker.admin.RestoredTopicHold;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.api.RequestDispatcher;
@@ -84,6 +85,7 @@ import io.millrace.server.settings.TopicSettingsResolver;
 import io.millrace.server.warmup.WarmUp;
 import io.millrace.standby.Standby;
 import io.millrace.storage.LogStore;
+import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -160,7 +162,7 @@ final class BrokerStartup {
         remote = RemoteStorageSetup.open(config, metadata, opened);
         Storage storage = openStorage(metadata);
         var jobs = new UnfinishedJobs(metadata.log()::image, blocking);
-        storage.logDirs().logs().holdRetention(jobs);
+        RetentionHold remoteHold = holdRetention(metadata, storage, jobs);
         CompletableFuture<String> failure = watch(metadata, storage);
         remote.ifPresent(setup -> setup.openReads(config, metadata, storage.logDirs(), opened));
         KeysWithoutEffect.warning(config.properties().withoutEffect()).ifPresent(LOG::warn);
@@ -178,7 +180,7 @@ final class BrokerStartup {
         Optional<Path> clientProperties = register(network, metadata, storage);
         follow(network, metadata, storage, coordinators, services);
         Optional<TieringSources> tiering =
-                remote.map(setup -> setup.startUploads(metadata, brokers.replication(), jobs, opened));
+                remote.map(setup -> setup.startUploads(metadata, brokers.replication(), remoteHold, opened));
         metadata.log().subscribe(shares.elections(metadata.brokerId()));
         registry.follow(metadata.brokerId());
         MonitoringSetup monitoring = new MonitoringSetup(
@@ -596,5 +598,12 @@ final class BrokerStartup {
         aborter.start();
         Thread.ofPlatform().daemon().name("delete-strays").start(logDirs::deleteStrays);
         return aborter;
+    }
+
+    /** Holds retention back in the local logs. Returns the hold for remote records, which count towards no limit of a team. */
+    private static RetentionHold holdRetention(Metadata metadata, Storage storage, UnfinishedJobs jobs) {
+        var restored = new RestoredTopicHold(metadata.log()::image, System::nanoTime);
+        storage.logDirs().logs().holdRetention(restored.before(jobs.only(metadata.teams()::mayHold)));
+        return restored.before(jobs);
     }
 }

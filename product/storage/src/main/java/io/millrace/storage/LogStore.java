@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.common.TopicIdPartition;
 
@@ -104,9 +103,6 @@ public interface LogStore extends AutoCloseable {
      */
     @FunctionalInterface
     interface RetentionHold {
-        /** Held records stay at most this much longer, so that an abandoned reader cannot keep them for ever. */
-        long EXTRA_MS = TimeUnit.DAYS.toMillis(30);
-
         long NOTHING = Long.MAX_VALUE;
 
         RetentionHold NONE = _ -> CompletableFuture.completedFuture(NOTHING);
@@ -115,7 +111,7 @@ public interface LogStore extends AutoCloseable {
         CompletableFuture<Long> heldFrom(TopicIdPartition partition);
     }
 
-    /** Lets {@code retention.ms} spare the records of a hold, while a tenth of their volume is free. */
+    /** Lets {@code retention.ms} spare the records of a hold, unless other logs need their space. */
     default void holdRetention(RetentionHold hold) {}
 
     /** Flushes all logs, writes the checkpoints, and stops all threads of the store. */

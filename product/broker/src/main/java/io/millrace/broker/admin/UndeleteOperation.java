@@ -14,6 +14,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.TeamRanges;
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
@@ -123,7 +124,15 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
         var topic = new ConfigResource(ConfigResource.Type.TOPIC, request.name());
         return request.retentionMs().isEmpty()
                 ? CompletableFuture.allOf()
-                : context.submit(new ChangeConfigs(List.of(new ConfigChange(topic, changes(request), List.of()))));
+                : context.submit(new ChangeConfigs(List.of(new ConfigChange(topic, changes(request), List.of()))))
+                        .exceptionally(failure -> {
+                            throw Errors.INVALID_CONFIG.exception("Topic " + request.name()
+                                    + " is restored, but its retention is not changed: "
+                                    + ErrorMapping.cause(failure).getMessage() + " Retention waits for "
+                                    + RestoredTopicHold.DELAY.toMinutes()
+                                    + " minutes. Before they end, run: millrace config set --topic " + request.name()
+                                    + " retention.ms=" + request.retentionMs().orElseThrow());
+                        });
     }
 
     private static Map<String, String> changes(Request request) {

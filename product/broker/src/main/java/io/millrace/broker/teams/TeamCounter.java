@@ -54,6 +54,9 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
     private volatile boolean limitsBytes;
     private volatile List<Full> full = List.of();
 
+    /** The teams that use nine tenths of their stored bytes. */
+    private volatile List<TeamLimits> nearlyFull = List.of();
+
     private record Full(TeamLimits team, String message) {}
 
     public TeamCounter(int brokerId, BrokerMemory memory) {
@@ -86,6 +89,11 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
     /** Whether a team that has this topic has reached its limit in the whole cluster. */
     boolean isFull(String topic) {
         return full.stream().anyMatch(each -> each.team().covers(topic));
+    }
+
+    /** Whether a group may keep records of a topic beyond their retention. It must not use up the stored bytes of another team. */
+    public boolean mayHold(String group, String topic) {
+        return nearlyFull.stream().allMatch(team -> !team.covers(topic) || group.startsWith(team.prefix()));
     }
 
     public List<TeamLimits> teams() {
@@ -141,12 +149,14 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
         limitsBytes = isEnforced && all.stream().anyMatch(team -> team.has(TeamLimits.STORED_BYTES));
         if (!isEnforced || all.stream().noneMatch(team -> COUNTED.stream().anyMatch(team::has))) {
             full = List.of();
+            nearlyFull = List.of();
             return;
         }
         Map<String, List<TeamsReport.Use>> uses =
                 brokers.call(TeamsReport.TYPE, new TeamsReport.Request("", true)).uses().stream()
                         .collect(Collectors.groupingBy(TeamsReport.Use::prefix));
         List<Full> nowFull = new ArrayList<>();
+        List<TeamLimits> nowNearlyFull = new ArrayList<>();
         for (TeamLimits team : all) {
             List<TeamsReport.Use> parts = uses.getOrDefault(team.prefix(), List.of());
             List<TeamsReport.Use> others =
@@ -159,6 +169,9 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
                                 sum(others, TeamsReport.Use::use, key), sum(others, TeamsReport.Use::claims, key)));
             }
             long stored = sum(parts, TeamsReport.Use::use, TeamLimits.STORED_BYTES);
+            if (stored >= team.limit(TeamLimits.STORED_BYTES) / 10 * 9) {
+                nowNearlyFull.add(team);
+            }
             if (stored >= team.limit(TeamLimits.STORED_BYTES)) {
                 nowFull.add(new Full(
                         team,
@@ -169,6 +182,7 @@ public final class TeamCounter implements MetadataLog.ImageListener, StorageLimi
             }
         }
         full = List.copyOf(nowFull);
+        nearlyFull = List.copyOf(nowNearlyFull);
     }
 
     private static long sum(

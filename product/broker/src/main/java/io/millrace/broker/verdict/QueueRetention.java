@@ -1,11 +1,10 @@
 package io.millrace.broker.verdict;
 
-import com.google.common.math.LongMath;
 import io.millrace.broker.share.ShareGroupSettings;
 import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.broker.verdict.Diagnosis.Mention;
 import io.millrace.metadata.config.keys.GroupConfigs;
-import io.millrace.storage.LogStore.RetentionHold;
+import io.millrace.system.UntrustedText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -55,18 +54,26 @@ public record QueueRetention(String group, Level level, String finding, String a
         List<QueueRetention> found = new ArrayList<>();
         long waitMs = ShareGroupSettings.totalWaitMs(groupConfig);
         boolean isQueue = !letterTopic(groupConfig).isEmpty();
-        long keptMs = LongMath.saturatedAdd(jobs.keptMs(), isQueue ? RetentionHold.EXTRA_MS : 0);
+        long keptMs = jobs.keptMs();
+        String keepLonger = "Keep it longer: " + jobs.setting("retention.ms=" + (Math.max(waitMs, oldestMs) + keptMs));
         boolean outlastsTopic = waitMs > 0 && keptMs <= waitMs;
-        long neededMs = Math.max(waitMs, oldestMs);
-        if (outlastsTopic || oldestMs > Math.min(jobs.keptMs(), keptMs / 2)) {
+        if (isQueue && oldestMs > keptMs) {
+            found.add(new QueueRetention(
+                    group,
+                    Level.WARNING,
+                    "A job of group " + group + " has waited " + oldestMs + " ms, and keeps topic " + jobs.name()
+                            + " from deleting records after " + keptMs
+                            + " ms. If the topic runs out of space, it deletes the job without a dead letter.",
+                    keepLonger + " (if the queue is abandoned: millrace group delete " + UntrustedText.shellWord(group)
+                            + ')'));
+        } else if (!isQueue && (outlastsTopic || oldestMs > keptMs / 2)) {
             found.add(new QueueRetention(
                     group,
                     Level.WARNING,
                     "A job of group " + group + (outlastsTopic ? " can wait " + waitMs : " has waited " + oldestMs)
                             + " ms, but topic " + jobs.name() + " deletes it after " + keptMs
-                            + " ms" + (isQueue ? " (earlier if its disk is 90 % full)" : "")
-                            + ", without a dead letter.",
-                    "Keep it longer: " + jobs.setting("retention.ms=" + (neededMs + jobs.keptMs()))));
+                            + " ms, without a dead letter.",
+                    keepLonger));
         }
         Level level = isQueue ? Level.WARNING : Level.HINT;
         found.addAll(ofOtherLimits(group, level, jobs, "unfinished jobs"));

@@ -47,8 +47,12 @@ public final class TestCluster implements AutoCloseable {
 
     /** Creates a cluster with broker 0 at localhost:9092. */
     public static TestCluster start(Path directory) throws IOException {
+        return start(directory, 1);
+    }
+
+    public static TestCluster start(Path directory, int featureLevel) throws IOException {
         TestCluster cluster = new TestCluster(LocalMetadataLog.open(directory));
-        cluster.apply(new CreateCluster(cluster.clusterId, 1));
+        cluster.apply(new CreateCluster(cluster.clusterId, featureLevel));
         cluster.register(0, false, LISTENER);
         return cluster;
     }

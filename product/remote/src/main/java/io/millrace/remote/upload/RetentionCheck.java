@@ -1,6 +1,5 @@
 package io.millrace.remote.upload;
 
-import com.google.common.math.LongMath;
 import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogStore.RetentionHold;
 
@@ -32,9 +31,8 @@ final class RetentionCheck {
 
     /** Returns whether the next segment is deleted. After a segment that is not, the answers have no meaning. */
     boolean deletes(long sizeInBytes, long timestampMs, long endOffset) {
-        long extraMs = endOffset > limits.heldFrom ? RetentionHold.EXTRA_MS : 0;
         remainingBytes -= sizeInBytes;
-        return timestampMs < LongMath.saturatedSubtract(limits.expiredBeforeMs, extraMs)
+        return (timestampMs < limits.expiredBeforeMs && endOffset <= limits.heldFrom)
                 || (limits.bytes >= 0 && remainingBytes >= limits.bytes);
     }
 }

@@ -72,10 +72,11 @@ final class Retention {
         if (config.tiering().enabled()) {
             return Eviction.apply(log, config, segments, ages, mayRoll, guard);
         }
-        long expiryMs = log.volume().expiryMs();
-        long newStart = Math.max(
-                RetentionRules.newStart(ages, config, start, Math.min(limit, heldFrom), expiryMs),
-                RetentionRules.newStart(ages, config, start, limit, expiryMs - RetentionHold.EXTRA_MS));
+        long newStart =
+                RetentionRules.newStart(ages, config, start, limit, log.volume().expiryMs());
+        if (newStart > heldFrom) {
+            newStart = sparing(log, ages, newStart, RetentionRules.heldStart(ages, config, start, limit, heldFrom));
+        }
         if (newStart == start) {
             return rollDueMs > log.volume().nowMs()
                     ? CompletableFuture.completedFuture(null)
@@ -87,6 +88,26 @@ final class Retention {
                 state.partition(),
                 newStart);
         return log.advanceStart(newStart, newStart);
+    }
+
+    /** Chooses the new start of a log that has held records past their retention. */
+    private static long sparing(
+            SegmentedLog log, List<RetentionRules.SegmentAge> ages, long expiredEnd, long heldStart) {
+        long bytes = ages.stream()
+                .filter(segment -> segment.endOffset() > heldStart && segment.endOffset() <= expiredEnd)
+                .mapToLong(RetentionRules.SegmentAge::sizeInBytes)
+                .sum();
+        if (bytes == 0 || log.volume().maySpare(bytes)) {
+            return heldStart;
+        }
+        LOG.warn(
+                "The volume of {} is nearly full, so retention no longer spares the {} bytes from offset {} to {}."
+                        + " Queues lose their unfinished jobs among them, without a dead letter. Free space on the volume",
+                log.partition(),
+                bytes,
+                heldStart,
+                expiredEnd - 1);
+        return expiredEnd;
     }
 
     /** Returns when the active segment has to end for max.compaction.lag.ms. Without appends, nothing else would end it. */

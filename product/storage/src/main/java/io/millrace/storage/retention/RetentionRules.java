@@ -48,6 +48,15 @@ final class RetentionRules {
         return newStart;
     }
 
+    /** As {@link #newStart}, for a log whose records before {@code heldFrom} have all expired. Only its size deletes later ones. */
+    static long heldStart(List<SegmentAge> segments, LogConfig config, long start, long limit, long heldFrom) {
+        long beforeAllRecordsMs = -1;
+        return segments.stream()
+                .mapToLong(SegmentAge::endOffset)
+                .filter(end -> end <= heldFrom)
+                .reduce(newStart(segments, config, start, limit, beforeAllRecordsMs), Math::max);
+    }
+
     /**
      * Returns when a log that does not change needs its next check. Segments are deleted in order, but a tiered log also seals its active
      * one when that expires.

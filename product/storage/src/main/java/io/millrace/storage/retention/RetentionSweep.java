@@ -148,7 +148,7 @@ public final class RetentionSweep {
     }
 
     private CompletableFuture<?> apply(SegmentedLog log) {
-        boolean mayHold = !log.config().tiering().enabled() && log.volume().hasRoomToSpare();
+        boolean mayHold = !log.config().tiering().enabled();
         return logged(
                 log,
                 (mayHold ? hold : RetentionHold.NONE)

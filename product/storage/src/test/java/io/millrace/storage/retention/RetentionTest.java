@@ -13,7 +13,6 @@ import io.millrace.storage.LogConfig;
 import io.millrace.storage.LogConfig.Cleanup;
 import io.millrace.storage.LogListener;
 import io.millrace.storage.LogPosition;
-import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.storage.LogStoreConfig;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.PreviousLogDirs;
@@ -27,16 +26,19 @@ import io.millrace.storage.store.DiskLogStore;
 import io.millrace.system.CheckSchedule;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -95,25 +97,36 @@ class RetentionTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void sparesHeldRecordsUntilTheirTimeOrTheFreeSpaceEnds(boolean fillsDisk) throws Exception {
+    @CsvSource({"1000000, 1", "150000, 1", "20000, 3"})
+    void sparesHeldRecordsUnlessTheyTakeMuchOfTheLastFreeSpace(long freeBytes, long start) throws Exception {
         LogConfig config = TestConfigs.retention(250, 1_000, -1);
         DiskLogStore store = open(config);
         store.holdRetention(_ -> CompletableFuture.completedFuture(1L));
         PartitionLog log = store.open(TestStore.EVENTS, config).join();
-        List.of(8_000, 8_000, 8_000, 10_000).forEach(timestamp -> append(log, timestamp));
-        applyRetention(store);
-        assertThat(log.logStartOffset()).isEqualTo(1);
+        List.of(8_000, 8_000, 8_000).forEach(timestamp -> append(log, timestamp));
+        nowMs += Duration.ofDays(400).toMillis();
+        PartitionLog other = store.open(new TopicIdPartition(new Uuid(9, 9), 0, "other"), LogConfig.DEFAULTS)
+                .join();
+        IntStream.range(0, 10).forEach(_ -> append(other, nowMs, 200_000));
+        disk.capacity("data", disk.usedBytes("data") + freeBytes);
+        store.tick();
 
-        if (fillsDisk) {
-            disk.capacity("data", disk.usedBytes("data") * 21 / 20);
-            store.tick();
-        } else {
-            nowMs += RetentionHold.EXTRA_MS;
-        }
         applyRetention(store);
 
-        assertThat(log.logStartOffset()).isEqualTo(3);
+        assertThat(log.logStartOffset()).isEqualTo(start);
+    }
+
+    @Test
+    void holdDoesNotAffectRetentionBySize() throws Exception {
+        LogConfig config = TestConfigs.retention(250, 1_000, 300);
+        DiskLogStore store = open(config);
+        store.holdRetention(_ -> CompletableFuture.completedFuture(0L));
+        PartitionLog log = store.open(TestStore.EVENTS, config).join();
+        List.of(8_000, 8_000, 8_000, 8_000).forEach(timestamp -> append(log, timestamp));
+
+        applyRetention(store);
+
+        assertThat(log.logStartOffset()).isEqualTo(2);
     }
 
     @Test

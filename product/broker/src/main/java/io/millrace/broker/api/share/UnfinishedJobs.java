@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiPredicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
@@ -60,16 +61,17 @@ public final class UnfinishedJobs implements RetentionHold {
     /** Shared by all calls that arrive during a lookup, whose answers may be too old for them. */
     private @Nullable CompletableFuture<Holds> next;
 
-    /**
-     * @param isComplete false if the topics of a queue are unknown
-     * @param byTopic the start offsets of all queues that read a topic
-     */
-    private record Holds(boolean isComplete, Map<Uuid, List<Map<Integer, Long>>> byTopic) {
+    /** The start offsets of one queue in one topic, by partition. */
+    private record Starts(String group, Map<Integer, Long> offsets) {}
+
+    /** @param isComplete false if the topics of a queue are unknown */
+    private record Holds(boolean isComplete, Map<Uuid, List<Starts>> byTopic) {
         /** A queue has not finished any job of a partition in which it has no offset yet. */
-        long from(TopicIdPartition partition) {
+        long from(TopicIdPartition partition, BiPredicate<String, String> mayHold) {
             return isComplete
                     ? byTopic.getOrDefault(partition.topicId(), List.of()).stream()
-                            .mapToLong(offsets -> offsets.getOrDefault(partition.partition(), 0L))
+                            .filter(queue -> mayHold.test(queue.group(), partition.topic()))
+                            .mapToLong(queue -> queue.offsets().getOrDefault(partition.partition(), 0L))
                             .min()
                             .orElse(NOTHING)
                     : 0;
@@ -86,8 +88,18 @@ public final class UnfinishedJobs implements RetentionHold {
         brokers = requests;
     }
 
+    /** Returns the hold of only some queues, which it selects by group and topic. */
+    public RetentionHold only(BiPredicate<String, String> mayHold) {
+        return partition -> heldFrom(partition, mayHold);
+    }
+
     @Override
-    public synchronized CompletableFuture<Long> heldFrom(TopicIdPartition partition) {
+    public CompletableFuture<Long> heldFrom(TopicIdPartition partition) {
+        return heldFrom(partition, (_, _) -> true);
+    }
+
+    private synchronized CompletableFuture<Long> heldFrom(
+            TopicIdPartition partition, BiPredicate<String, String> mayHold) {
         ClusterImage present = image.get();
         if (queues(present).isEmpty() || !present.topics().containsKey(Topic.GROUP_METADATA_TOPIC_NAME)) {
             return completedFuture(NOTHING);
@@ -95,7 +107,7 @@ public final class UnfinishedJobs implements RetentionHold {
         if (next == null) {
             next = new CompletableFuture<>();
         }
-        CompletableFuture<Long> held = next.thenApply(holds -> holds.from(partition));
+        CompletableFuture<Long> held = next.thenApply(holds -> holds.from(partition, mayHold));
         if (!isAsking) {
             askNext();
         }
@@ -190,7 +202,8 @@ public final class UnfinishedJobs implements RetentionHold {
         return new Holds(
                 starts.keySet().containsAll(groups),
                 groups.stream()
-                        .flatMap(group -> starts.getOrDefault(group, Map.of()).entrySet().stream())
+                        .flatMap(group -> starts.getOrDefault(group, Map.of()).entrySet().stream()
+                                .map(topic -> Map.entry(topic.getKey(), new Starts(group, topic.getValue()))))
                         .collect(Collectors.groupingBy(
                                 Map.Entry::getKey, Collectors.mapping(Map.Entry::getValue, Collectors.toList()))));
     }

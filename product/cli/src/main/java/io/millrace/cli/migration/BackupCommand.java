@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
         description = """
         Saves the records that exist when it starts, topic configurations, offsets of groups, schemas, ACLs, quotas,
         dynamic configuration and the names of users. It saves no passwords of users, and those of connectors only with
-            --with-passwords. Clients can keep working.\
+        --with-passwords. Clients can keep working.\
         """,
         footer = OmissionOption.HELP + """
 
@@ -39,7 +39,8 @@ public final class BackupCommand extends TransferCommand {
 
     @Option(
             names = "--with-passwords",
-            description = "Also save the passwords that are written in the configurations of connectors.")
+            description =
+                    "Save all settings of connectors, also passwords and others that are not known to be harmless.")
     boolean withPasswords;
 
     @Mixin

@@ -153,7 +153,8 @@ class ConnectorTransferTest {
 
             assertThat(plain).content(StandardCharsets.ISO_8859_1).doesNotContain("hunter2");
             assertThat(secret).content(StandardCharsets.ISO_8859_1).contains("hunter2");
-            assertThat(target.run("restore " + plain)).contains("restored stopped", "passwords of connector db");
+            assertThat(target.run("restore " + plain))
+                    .contains("restored stopped", "settings of connector db: db.password.");
             target.run("restore " + plain);
             assertThat(target.read(CONFIGS))
                     .containsExactly("0:" + STOPPED, "1:" + config.replace("hunter2", "[hidden]"));
@@ -161,6 +162,33 @@ class ConnectorTransferTest {
             List<String> running = source.read(CONFIGS);
             source.run("restore " + plain);
             assertThat(source.read(CONFIGS)).as("a restore into the original").isEqualTo(running);
+        }
+    }
+
+    @Test
+    void backupHidesUnknownSettingsAndFailsWhileAConnectorHasThem(@TempDir Path data) throws Exception {
+        String config =
+                "{\"properties\":{\"topics\":\"orders\",\"hook.url\":\"https://hooks.test/Xq7hunter\",\"pin\":\"hunter3\"}}";
+        try (var source = withWorkerTopics(data.resolve("source"), "hunter4");
+                var target = new LocalCluster(data.resolve("target"), Map.of())) {
+            write(source, CONFIGS, "connector-db", config);
+            write(source, CONFIGS, "task-db-0", "{\"properties\":{\"name\":\"hunter3\"}}");
+            Path plain = data.resolve("plain.backup");
+
+            assertThat(source.run(ExitCode.FAILED, "backup " + plain))
+                    .contains("secrets: hook.url, pin.", "--with-passwords");
+            assertThat(plain).content(StandardCharsets.ISO_8859_1).doesNotContain("hunter");
+            assertThat(target.run("restore " + plain)).contains("settings of connector db: hook.url, pin.");
+
+            write(
+                    source,
+                    CONFIGS,
+                    "connector-db",
+                    "{\"properties\":{\"colour\":\"green\",\"millrace.shown.keys\":\"colour\"}}");
+            source.run("backup " + data.resolve("shown.backup"));
+            assertThat(data.resolve("shown.backup"))
+                    .content(StandardCharsets.ISO_8859_1)
+                    .contains("green");
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.millrace.connect.guard;
 
 import com.google.common.base.Splitter;
+import io.millrace.protocol.connector.HarmlessSettings;
 import io.millrace.protocol.connector.SecretText;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -19,9 +20,6 @@ import org.apache.kafka.common.config.types.Password;
 public record SecretMask(Declared declared, Supplier<Set<String>> values) {
     public static final String HIDDEN = Password.HIDDEN;
 
-    /** The setting in which a user lists further keys without a secret. */
-    public static final String SHOWN_KEYS = "millrace.shown.keys";
-
     /** A shorter value would hide parts of ordinary words. */
     private static final int SCRUBBED_CHARS_MIN = 4;
 
@@ -32,16 +30,12 @@ public record SecretMask(Declared declared, Supplier<Set<String>> values) {
      * The keys whose kind is stated.
      *
      * @param passwords those that the plug-in declares so
-     * @param harmless those that it declares as numbers or classes, and those of {@link #SHOWN_KEYS}
+     * @param harmless those that it declares as numbers or classes, and those of {@link HarmlessSettings#SHOWN_KEYS}
      */
     public record Declared(Set<String> passwords, Set<String> harmless) {
         Declared withShownKeys(Map<String, String> config) {
             Set<String> all = new HashSet<>(harmless);
-            all.add(SHOWN_KEYS);
-            Splitter.on(',')
-                    .trimResults()
-                    .split(config.getOrDefault(SHOWN_KEYS, ""))
-                    .forEach(all::add);
+            all.addAll(HarmlessSettings.shownKeys(config));
             return new Declared(passwords, all);
         }
 
@@ -51,12 +45,7 @@ public record SecretMask(Declared declared, Supplier<Set<String>> values) {
 
         /** The parts of a value that are not known to be harmless. */
         private List<SecretText.Span> unknownParts(String key, String value) {
-            if (harmless.contains(key)) {
-                return List.of();
-            }
-            return HarmlessSettings.contains(key, value) && !value.contains("PRIVATE KEY-----")
-                    ? HarmlessSettings.unknownPartsOfUrl(value)
-                    : List.of(new SecretText.Span(0, value.length()));
+            return harmless.contains(key) ? List.of() : HarmlessSettings.unknownParts(key, value);
         }
     }
 

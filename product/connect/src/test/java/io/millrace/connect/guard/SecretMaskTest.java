@@ -2,6 +2,7 @@ package io.millrace.connect.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.protocol.connector.HarmlessSettings;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -62,7 +63,8 @@ class SecretMaskTest {
             oauth.token.endpoint.url          | https://id:8443/a@b               | https://id:8443/a@b
             """)
     void hidesRecognizedSecretsAlsoInKeysThatTheUserShows(String key, String value, String shown) {
-        assertThat(mask(Map.of(SecretMask.SHOWN_KEYS, key)).hide(key, value)).isEqualTo(shown);
+        assertThat(mask(Map.of(HarmlessSettings.SHOWN_KEYS, key)).hide(key, value))
+                .isEqualTo(shown);
         assertThat(mask(Map.of()).standsFor(key, shown, value)).isTrue();
     }
 

@@ -27,6 +27,7 @@ import io.millrace.protocol.connector.ConnectTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -38,6 +39,7 @@ import java.util.function.Supplier;
 /** Saves a running cluster in a file. Any thread may stop it. */
 public final class BackupRun {
     private static final int COMPACTED_ROUNDS_MAX = 5;
+    private static final Duration PAUSE_WAIT = Duration.ofSeconds(15);
 
     private final Path file;
     private final PartitionWorkers workers;
@@ -69,10 +71,15 @@ public final class BackupRun {
             Supplier<ClusterSnapshot> snapshots = snapshots(source, cut, selection);
             ClusterSnapshot first = snapshots.get();
             BatchSource byIds = source.byTopicIds(first.topicIds());
-            BatchSource logs = withPasswords ? byIds : new WithoutPasswords(byIds);
+            var hiding = new WithoutPasswords(byIds);
+            BatchSource logs = withPasswords ? byIds : hiding;
             var saved = new BatchCounts();
             ClusterSnapshot snapshot = saveCompacted(
-                    first, snapshots, (range, progress) -> writer.save(logs, range, saved.andThen(progress)));
+                    first,
+                    snapshots,
+                    (range, progress) -> writer.save(logs, range, saved.andThen(progress)),
+                    workers,
+                    warnings);
             // After the offsets are fixed, so that no saved record lacks its schema.
             Optional<RegistryExport<BackupCatalogueV2.SchemaPage>> schemas =
                     withSchemas ? new ClusterSchemas(source).export(writer::saveSchemas, warnings) : Optional.empty();
@@ -86,6 +93,7 @@ public final class BackupRun {
                 writer.end(logs, range);
             });
             writer.finish(snapshot, schemas.map(RegistryExport::pages).orElse(List.of()));
+            hiding.reportUnknownSettings(warnings);
             var report = new TransferReport("Saved", saved, snapshot, warnings, allowIncomplete);
             schemas.ifPresent(
                     export -> report.add(String.format(Locale.ROOT, "Schema versions: %,d.", export.versions())));
@@ -109,8 +117,12 @@ public final class BackupRun {
      * with one behind the snapshot, and the backup would lack that key. So these partitions are read on to later snapshots, until none can have
      * lost a record in this way.
      */
-    private ClusterSnapshot saveCompacted(
-            ClusterSnapshot first, Supplier<ClusterSnapshot> later, BiPredicate<PartitionRange, BatchProgress> save) {
+    static ClusterSnapshot saveCompacted(
+            ClusterSnapshot first,
+            Supplier<ClusterSnapshot> later,
+            BiPredicate<PartitionRange, BatchProgress> save,
+            PartitionWorkers workers,
+            TransferWarnings warnings) {
         ClusterSnapshot snapshot = first;
         for (int round = 1; ; round++) {
             Set<String> overtaken = new ConcurrentSkipListSet<>();
@@ -145,6 +157,7 @@ public final class BackupRun {
         if (selection.isWholeCluster()) {
             hidden.checkGroups();
         }
-        return () -> ConsistentSnapshot.take(source.admin(), () -> reader.snapshot(topics, policies), cut, warnings);
+        return () -> ConsistentSnapshot.take(
+                source.admin(), () -> reader.snapshot(topics, policies), cut, PAUSE_WAIT, warnings);
     }
 }

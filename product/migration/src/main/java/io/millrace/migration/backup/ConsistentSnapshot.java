@@ -24,7 +24,6 @@ import org.apache.kafka.common.errors.UnsupportedVersionException;
  * asked for a {@link CommitCut} instead.
  */
 final class ConsistentSnapshot {
-    private static final Duration LIMIT = Duration.ofSeconds(15);
     private static final String RISK = "The backup may have the last transactions in only some of their partitions: ";
 
     private ConsistentSnapshot() {}
@@ -32,7 +31,9 @@ final class ConsistentSnapshot {
     /** The fields of a transaction's description, of which a commit changes at least one. */
     private record Stage(TransactionState state, long producerId, int epoch, OptionalLong startTimeMs) {}
 
-    static ClusterSnapshot take(Admin admin, Supplier<ClusterSnapshot> read, CommitCut cut, TransferWarnings warnings) {
+    /** @param limit how long to wait for a pause if the cut is refused */
+    static ClusterSnapshot take(
+            Admin admin, Supplier<ClusterSnapshot> read, CommitCut cut, Duration limit, TransferWarnings warnings) {
         warnings.resolve(RISK);
         long startNanos = System.nanoTime();
         String problem;
@@ -49,7 +50,7 @@ final class ConsistentSnapshot {
                 try {
                     return cut.take(snapshot);
                 } catch (KafkaException e) {
-                    problem = "they committed without a pause for " + LIMIT.toSeconds()
+                    problem = "they committed without a pause for " + limit.toSeconds()
                             + " s, and the cluster did not hold them back (" + e.getMessage()
                             + "). Use a user with Alter on the cluster, or pause the transactional producers while a backup starts.";
                 }
@@ -59,7 +60,7 @@ final class ConsistentSnapshot {
                 problem = String.valueOf(e.getMessage());
                 break;
             }
-        } while (System.nanoTime() - startNanos < LIMIT.toNanos());
+        } while (System.nanoTime() - startNanos < limit.toNanos());
         warnings.addOmission(RISK, RISK + problem);
         return read.get();
     }

@@ -4,14 +4,21 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.BatchSource;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.protocol.RecordBatchFormat;
 import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.connector.HarmlessSettings;
 import io.millrace.protocol.connector.SecretText;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
@@ -19,21 +26,44 @@ import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
-/** Reads a cluster, and hides the passwords in the topics of Kafka Connect. References such as <code>${env:NAME}</code> stay. */
-record WithoutPasswords(BatchSource source) implements BatchSource {
+/**
+ * Reads a cluster, and hides what may be secret in the topics of Kafka Connect. References such as <code>${env:NAME}</code> stay. One thread
+ * at a time reads a partition.
+ */
+final class WithoutPasswords implements BatchSource {
     private static final JsonMapper JSON = new JsonMapper();
+    private static final String CONNECTOR = "connector-";
+
+    private final BatchSource source;
+
+    /** The keys that are hidden although they need not be passwords, by topic and connector. */
+    private final Map<String, Set<String>> unknownKeys = new ConcurrentSkipListMap<>();
+
+    WithoutPasswords(BatchSource source) {
+        this.source = source;
+    }
+
+    /** Names the hidden settings that a user would not expect to set again after a restore. Only the last configuration of a connector counts. */
+    void reportUnknownSettings(TransferWarnings warnings) {
+        unknownKeys.forEach(
+                (connector, keys) -> warnings.addOmission("The backup lacks these settings of connector " + connector
+                        + ", because they may be secrets: " + String.join(", ", keys)
+                        + ". Add --with-passwords to save all settings, or list"
+                        + " the harmless ones in the connector's " + HarmlessSettings.SHOWN_KEYS + '.'));
+    }
 
     @Override
     public List<ByteBuffer> read(PartitionRange range) {
         String topic = range.partition().topic();
         List<ByteBuffer> batches = source.read(range);
         return ConnectTopics.hasConfigs(topic) || ConnectTopics.hasStatuses(topic)
-                ? batches.stream().map(WithoutPasswords::hide).toList()
+                ? batches.stream().map(batch -> hide(topic, batch)).toList()
                 : batches;
     }
 
-    private static ByteBuffer hide(ByteBuffer bytes) {
+    private ByteBuffer hide(String topic, ByteBuffer bytes) {
         RecordBatch batch = MemoryRecords.readableRecords(bytes.duplicate())
                 .batches()
                 .iterator()
@@ -55,7 +85,7 @@ record WithoutPasswords(BatchSource source) implements BatchSource {
                 batch.isTransactional(),
                 batch.partitionLeaderEpoch())) {
             for (Record record : batch) {
-                ByteBuffer value = record.hasValue() ? hideInValue(record.value()) : null;
+                ByteBuffer value = hide(topic, record);
                 changed |= !Objects.equals(value, record.value());
                 builder.appendWithOffset(record.offset(), record.timestamp(), record.key(), value, record.headers());
             }
@@ -64,27 +94,53 @@ record WithoutPasswords(BatchSource source) implements BatchSource {
         }
     }
 
-    /** Connectors and tasks have {@code properties}. A status can have the {@code trace} of an error that quotes them. */
-    private static ByteBuffer hideInValue(ByteBuffer value) {
-        String text = Utils.utf8(value.duplicate());
+    /** Workers generate the settings of tasks and their session key again. A status can have the {@code trace} of an error that quotes a secret. */
+    private @Nullable ByteBuffer hide(String topic, Record record) {
+        String key = record.hasKey() ? Utils.utf8(record.key().duplicate()) : "";
+        String connector = key.startsWith(CONNECTOR) ? key.substring(CONNECTOR.length()) + " in " + topic : "";
+        unknownKeys.remove(connector);
+        if (!record.hasValue() || key.startsWith("task-") || key.equals("session-key")) {
+            return null;
+        }
         JsonNode root;
         try {
-            root = JSON.readTree(text);
+            root = JSON.readTree(Utils.utf8(record.value().duplicate()));
         } catch (JsonProcessingException notWrittenByAWorker) {
-            return value;
+            return record.value();
         }
         JsonNode original = root.deepCopy();
         if (root.path("properties") instanceof ObjectNode properties) {
-            original.path("properties").properties().stream()
-                    .filter(setting -> setting.getValue().isTextual())
-                    .forEach(setting -> properties.put(
-                            setting.getKey(),
-                            SecretText.hide(setting.getKey(), setting.getValue().asText(), false)));
+            Set<String> unknown = hideSettings(properties);
+            if (!unknown.isEmpty() && !connector.isEmpty()) {
+                unknownKeys.put(connector, unknown);
+            }
         }
         if (root instanceof ObjectNode status && status.hasNonNull("trace")) {
             status.putNull("trace");
         }
-        return root.equals(original) ? value : ByteBuffer.wrap(Utils.utf8(root.toString()));
+        return root.equals(original) ? record.value() : ByteBuffer.wrap(Utils.utf8(root.toString()));
+    }
+
+    /** Returns the keys of which more than a recognized password is hidden. */
+    private static Set<String> hideSettings(ObjectNode properties) {
+        Map<String, String> config = new HashMap<>();
+        properties.properties().stream()
+                .filter(setting -> setting.getValue().isTextual())
+                .forEach(setting ->
+                        config.put(setting.getKey(), setting.getValue().asText()));
+        Set<String> shown = HarmlessSettings.shownKeys(config);
+        Set<String> unknown = new TreeSet<>();
+        config.forEach((key, value) -> {
+            String recognized = SecretText.hide(key, value, false);
+            String saved = shown.contains(key)
+                    ? recognized
+                    : SecretText.replace(recognized, HarmlessSettings.unknownParts(key, recognized));
+            if (!saved.equals(recognized)) {
+                unknown.add(key);
+            }
+            properties.put(key, saved);
+        });
+        return unknown;
     }
 
     @Override

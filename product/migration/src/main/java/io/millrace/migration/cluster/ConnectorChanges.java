@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.utils.Bytes;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +34,24 @@ record ConnectorChanges(List<Change> records, Set<String> kept, Set<String> stop
     private static final String STOPPED = "{\"state\":\"PAUSED\",\"state.v2\":\"STOPPED\"}";
 
     /** @param value null for a tombstone */
-    record Change(Bytes key, @Nullable Bytes value) {}
+    record Change(Bytes key, @Nullable Bytes value) {
+        /** Returns the settings of a connector that a backup has hidden. */
+        List<String> hiddenKeys() {
+            try {
+                return JSON
+                        .readTree(value == null ? "" : Utils.utf8(value.get()))
+                        .path("properties")
+                        .properties()
+                        .stream()
+                        .filter(setting -> setting.getValue().asText().contains(Password.HIDDEN))
+                        .map(Map.Entry::getKey)
+                        .sorted()
+                        .toList();
+            } catch (JsonProcessingException notWrittenByAWorker) {
+                return List.of();
+            }
+        }
+    }
 
     /** Adds the connectors that the target lacks. Each follows its state, so that it does not start after an interrupted restore either. */
     static ConnectorChanges ofRestoredConfigs(Map<Bytes, Value> source, Map<Bytes, Value> target) {

@@ -157,9 +157,11 @@ final class ConnectorCopy {
         }
         ConnectorChanges changes = ConnectorChanges.ofRestoredConfigs(wanted, present);
         changes.records().forEach(change -> {
-            if (change.value() != null && Utils.utf8(change.value().get()).contains(Password.HIDDEN)) {
-                warnings.add("The backup has " + Password.HIDDEN + " instead of the passwords of "
-                        + Utils.utf8(change.key().get()).replaceFirst("-", " ") + ". Set them before you start it.");
+            List<String> hidden = change.hiddenKeys();
+            if (!hidden.isEmpty()) {
+                warnings.add("The backup has " + Password.HIDDEN + " instead of these settings of "
+                        + Utils.utf8(change.key().get()).replaceFirst("-", " ") + ": " + String.join(", ", hidden)
+                        + ". Set them before you start it.");
             }
         });
         return changes;

@@ -1,18 +1,22 @@
-package io.millrace.connect.guard;
+package io.millrace.protocol.connector;
 
 import com.google.common.base.Splitter;
-import io.millrace.protocol.connector.SecretText;
-import io.millrace.protocol.connector.SubmittedQuery;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.config.types.Password;
 
 /** Lists the settings of connectors, and the parts of their URLs, that are known to hold no secret. All others are hidden. Pure. */
-final class HarmlessSettings {
+public final class HarmlessSettings {
+    /** The setting in which a user lists further keys without a secret. */
+    public static final String SHOWN_KEYS = "millrace.shown.keys";
+
     /** The last word of a key says what its value is. Words such as key, value, id, headers and options can stand for a secret. */
     private static final Set<String> LAST_WORDS = words("""
             class classes type types converter transforms predicates predicate plugin version partitioner extractor serializer deserializer
@@ -54,8 +58,23 @@ final class HarmlessSettings {
         return Set.copyOf(Splitter.onPattern("\\s+").omitEmptyStrings().splitToList(text));
     }
 
+    /** Returns the keys that the author of a configuration has stated to be harmless. */
+    public static Set<String> shownKeys(Map<String, String> config) {
+        Set<String> keys =
+                new HashSet<>(Splitter.on(',').trimResults().splitToList(config.getOrDefault(SHOWN_KEYS, "")));
+        keys.add(SHOWN_KEYS);
+        return keys;
+    }
+
+    /** Returns the parts of a value that are not known to be harmless. */
+    public static List<SecretText.Span> unknownParts(String key, String value) {
+        return contains(key, value) && !value.contains("PRIVATE KEY-----")
+                ? unknownPartsOfUrl(value)
+                : List.of(new SecretText.Span(0, value.length()));
+    }
+
     /** A value with a reference is harmless, because its author keeps the secret elsewhere. */
-    static boolean contains(String key, String value) {
+    private static boolean contains(String key, String value) {
         return isPlain(value)
                 || SecretText.hasReference(value)
                 || SubmittedQuery.OPTIONS.contains(key)
@@ -70,7 +89,7 @@ final class HarmlessSettings {
     }
 
     /** The segments of an HTTP path and the values of parameters that are not known to be harmless. None if the value is no URL. */
-    static List<SecretText.Span> unknownPartsOfUrl(String value) {
+    private static List<SecretText.Span> unknownPartsOfUrl(String value) {
         List<SecretText.Span> parts = new ArrayList<>();
         if (!URL_START.matcher(value).lookingAt()) {
             return parts;
@@ -95,7 +114,7 @@ final class HarmlessSettings {
         List<SecretText.Span> all = List.copyOf(parts);
         parts.removeIf(
                 part -> all.stream().anyMatch(outer -> outer.start() < part.start() && part.start() < outer.end()));
-        parts.removeIf(part -> part.in(value).contains(SecretMask.HIDDEN) || SecretText.hasReference(part.in(value)));
+        parts.removeIf(part -> part.in(value).contains(Password.HIDDEN) || SecretText.hasReference(part.in(value)));
         return parts;
     }
 }

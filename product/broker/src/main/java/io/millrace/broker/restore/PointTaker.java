@@ -12,6 +12,7 @@ import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.remote.history.HistorySettings;
 import io.millrace.remote.history.PointCleanup;
+import io.millrace.remote.history.SecondCluster;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.restore.PackCheck;
@@ -48,6 +49,7 @@ final class PointTaker {
     private final PointSchemas registry;
     private final PackCheck packCheck;
     private final PointCleanup cleanup;
+    private volatile Optional<SecondCluster> lastSecondCluster = Optional.empty();
 
     PointTaker(
             MetadataLog metadata,
@@ -187,6 +189,7 @@ final class PointTaker {
             return Optional.empty();
         }
         if (!history.id().equals(settings().discardedId())) {
+            SecondCluster.announce(store, latest);
             return found;
         }
         history.discard(store, latest);
@@ -195,6 +198,26 @@ final class PointTaker {
                 history.id(),
                 BrokerRemoteKeys.DISCARD_HISTORY);
         return UnknownHistory.suspect(store, latest);
+    }
+
+    /** Looks for the announcement of a second cluster. Deletes it instead if an operator has given that cluster up. */
+    Optional<SecondCluster> secondCluster() throws IOException {
+        Optional<SecondCluster> found =
+                SecondCluster.find(store, metadata.image().clusterId());
+        if (found.isPresent() && found.get().id().equals(settings().discardedId())) {
+            found.get().discard(store);
+            return secondCluster();
+        }
+        if (!found.equals(lastSecondCluster)) {
+            found.ifPresent(second -> LOG.warn("{}", second.message()));
+        }
+        lastSecondCluster = found;
+        return found;
+    }
+
+    /** Returns the latest result of {@link #secondCluster}. Safe for any thread. */
+    Optional<SecondCluster> lastSecondCluster() {
+        return lastSecondCluster;
     }
 
     private void requireKnownHistory() throws IOException {
@@ -228,6 +251,10 @@ final class PointTaker {
     /** Deletes all points, so that they no longer keep remote segments from being deleted. */
     void deleteAll() throws IOException {
         requireKnownHistory();
+        Optional<SecondCluster> second = secondCluster();
+        if (second.isPresent()) {
+            throw new IOException(second.get().message());
+        }
         long number = submit(new MetadataCommand.BeginRestorePoint())
                 .remote()
                 .restorePoints()
@@ -244,7 +271,9 @@ final class PointTaker {
 
     private void cleanUp(Map<String, Long> listed, long begun) {
         try {
-            cleanup.run(metadata.image(), listed, begun, settings().deleteDelayMs());
+            if (secondCluster().isEmpty()) {
+                cleanup.run(metadata.image(), listed, begun, settings().deleteDelayMs());
+            }
         } catch (IOException e) {
             if (!Thread.currentThread().isInterrupted()) {
                 LOG.warn(

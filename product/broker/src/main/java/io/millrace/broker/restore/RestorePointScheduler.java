@@ -10,6 +10,7 @@ import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.OperationTransport;
+import io.millrace.remote.history.SecondCluster;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.store.ObjectStore;
 import java.io.IOException;
@@ -37,6 +38,9 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     private static final int RETRY_DOUBLINGS_MAX = 6;
     private static final long HISTORY_CHECK_MS = 10_000;
 
+    /** Three times the default interval of points. */
+    private static final long CLONE_UNSEEN_MS = 900_000;
+
     private final int brokerId;
     private final MetadataLog metadata;
     private final PointParticipant participant;
@@ -48,6 +52,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
     private final Thread thread =
             Thread.ofPlatform().daemon().name("restore-points").unstarted(this::run);
     private final long startMs;
+    private final long startSteadyMs;
     private volatile Optional<String> lastError = Optional.empty();
     /** Set when a restore into this cluster has ended, so that the cluster gets a point of its own at once. */
     private final AtomicBoolean restored = new AtomicBoolean();
@@ -70,6 +75,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         this.brokerId = sources.replicas().brokerId();
         this.metadata = sources.metadata();
         this.startMs = metadata.clock().millis();
+        this.startSteadyMs = metadata.clock().steadyMs();
         this.participant = participant;
         this.brokers = brokers;
         this.intervalMs = intervalMs;
@@ -89,7 +95,11 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
                 participant.uploadedBytes(),
                 failures.get(),
                 lastError,
-                unknownHistory.map(UnknownHistory::message));
+                unknownHistory
+                        .map(UnknownHistory::message)
+                        .or(() -> taker.lastSecondCluster()
+                                .filter(_ -> directs(metadata.image()))
+                                .map(SecondCluster::message)));
     }
 
     /** Whether no restore point refers to a discarded folder. Only the broker that directs the points knows that. Safe for any thread. */
@@ -152,6 +162,9 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
             if (!found.equals(unknownHistory)) {
                 found.ifPresent(history -> LOG.warn("{}", history.message()));
             }
+            if (found.isEmpty()) {
+                var _ = taker.secondCluster();
+            }
             unknownHistory = found;
             searchedWith = found.isEmpty() ? discardedId : Optional.empty();
         } catch (IOException | RuntimeException e) {
@@ -173,6 +186,11 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
             return failedMs
                     + Math.min(backoffMs, Math.max(interval, FIRST_RETRY_MS))
                     - metadata.clock().steadyMs();
+        }
+        if (interval == 0) {
+            // A clone that starts without points must not delete those of the original before it can see a new one.
+            return Math.min(taker.settings().deleteDelayMs(), CLONE_UNSEEN_MS)
+                    - (metadata.clock().steadyMs() - startSteadyMs);
         }
         return restored.get()
                 ? 0

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param uploadedBytes the tails that this broker has uploaded since its start
  * @param failures attempts of this broker that gave no point, since its start
  * @param lastError why the last attempt gave no point, or an incomplete one. Only the broker that directs the points has it
- * @param unknownHistory describes the points in the store that the metadata does not know. Only that broker has it
+ * @param unknownHistory describes the points in the store that the metadata does not know, or a second cluster with this id. Only that broker has it
  */
 public record RestorePointStatus(
         Optional<RestorePoints.KeptPoint> latest,

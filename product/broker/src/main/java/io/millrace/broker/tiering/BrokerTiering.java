@@ -3,7 +3,9 @@ package io.millrace.broker.tiering;
 import io.millrace.broker.restore.RestorePointStatus;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.remote.RemoteLog;
+import io.millrace.protocol.connector.ConnectTopics;
 import io.millrace.remote.cluster.CountingStore.Requests;
 import io.millrace.remote.upload.UploadStatus;
 import io.millrace.remote.verify.ObjectLoss;
@@ -13,6 +15,7 @@ import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -154,7 +158,18 @@ public record BrokerTiering(
                 parts.settings().get().restorePointIntervalMs(),
                 points.flatMap(RestorePointStatus::lastError).orElse(""),
                 points.flatMap(RestorePointStatus::unknownHistory).orElse(""),
-                parts.transport().recentFailure().orElse(""));
+                parts.transport().recentFailure().orElse(""),
+                unsavedConnectors(image.get()));
+    }
+
+    /** An operator who has set the key, to either value, has decided. */
+    private static String unsavedConnectors(ClusterImage image) {
+        return image.topics().keySet().stream()
+                .filter(ConnectTopics::hasConfigs)
+                .filter(topic -> !image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
+                        .containsKey(TopicConfigs.RESTORE_POINT_ENABLE))
+                .min(Comparator.naturalOrder())
+                .orElse("");
     }
 
     private String recentReadError() {

@@ -11,7 +11,8 @@ package io.millrace.broker.tiering;
  * @param lostObjects the first finding of the checks of objects
  * @param restorePointAgeMs -1 without a restore point
  * @param restorePointIntervalMs 0 if they are turned off
- * @param unknownHistory describes restore points that the metadata does not know
+ * @param unknownHistory describes restore points that the metadata does not know, or a second cluster with this id
+ * @param unsavedConnectors the first topic with connectors that restore points leave out only by default
  */
 public record StoreRow(
         int broker,
@@ -29,11 +30,12 @@ public record StoreRow(
         long restorePointIntervalMs,
         String restorePointError,
         String unknownHistory,
-        String transportError) {
+        String transportError,
+        String unsavedConnectors) {
     /** The argument of a query that checks the store first. */
     public static final String CHECK = "check";
 
     static StoreRow withoutStore(int broker) {
-        return new StoreRow(broker, "", false, "", 0, 0, 0, 0, "", "", "", -1, 0, "", "", "");
+        return new StoreRow(broker, "", false, "", 0, 0, 0, 0, "", "", "", -1, 0, "", "", "", "");
     }
 }

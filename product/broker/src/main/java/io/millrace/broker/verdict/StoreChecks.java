@@ -106,7 +106,7 @@ record StoreChecks(Diagnosis diagnosis, CheckedReports reports) {
                 brokersBy(rows, StoreRow::unknownHistory),
                 Level.ERROR,
                 "The object store has an unknown history, according to ",
-                "Restore or discard it. Until then, new records are in no restore point.");
+                "Decide soon: the store grows, and a cluster with older metadata takes no restore points.");
         add(
                 diagnosis,
                 brokersBy(rows, StoreRow::transportError),
@@ -134,6 +134,20 @@ record StoreChecks(Diagnosis diagnosis, CheckedReports reports) {
                 Level.WARNING,
                 "The last restore point has failed or is incomplete on ",
                 "A restore would lack newer records.");
+        gapsOfRestorePoints(diagnosis, rows);
+    }
+
+    private static void gapsOfRestorePoints(Diagnosis diagnosis, List<StoreRow> rows) {
+        rows.stream()
+                .filter(row -> row.restorePointIntervalMs() > 0
+                        && !row.unsavedConnectors().isEmpty())
+                .map(StoreRow::unsavedConnectors)
+                .findFirst()
+                .ifPresent(topic -> diagnosis.warning(
+                        "The connectors and submitted queries in " + topic
+                                + " are in no restore point, because they can have passwords. A restore would lack them.",
+                        "If they have only references to secrets, run: millrace config set --topic " + topic
+                                + " restore.point.enable=true. If you keep them elsewhere, set that key to false."));
         rows.stream()
                 .filter(StoreChecks::isRestorePointOverdue)
                 .findFirst()

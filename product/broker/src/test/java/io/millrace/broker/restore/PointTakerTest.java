@@ -422,13 +422,39 @@ class PointTakerTest {
             assertThatThrownBy(() -> cluster.taker.take(true)).hasMessageContaining("millrace restore");
             assertThatThrownBy(cluster.taker::deleteAll).hasMessageContaining("millrace restore");
         }
-        assertThat(objects.keys()).isEqualTo(before);
+        assertThat(objects.keys()).containsAll(before).hasSize(before.size() + (knownPoints == 0 ? 0 : 1));
 
         cluster.configure(
                 "remote.storage.discard.history",
                 cluster.taker.unknownHistory().orElseThrow().id());
         assertThat(cluster.taker.take(false)).isEmpty();
         assertThat(objects.keys()).containsAll(cluster.neededKeys());
+        assertThat(cluster.taker.secondCluster()).isEmpty();
+    }
+
+    @Test
+    void cloneThatIsAheadTakesPointsButDeletesNoneUntilTheOriginalIsGivenUp() throws IOException {
+        cluster.taker.take(false);
+        var clone = new Cluster(cluster.image.clusterId());
+        clone.image = cluster.image;
+        clone.taker.take(false);
+        assertThatThrownBy(() -> cluster.taker.take(false)).hasMessageContaining("does not know");
+        List<String> before = objects.keys();
+
+        for (int point = 0; point < 5; point++) {
+            assertThat(clone.taker.take(false)).isEmpty();
+        }
+        assertThatThrownBy(clone.taker::deleteAll).hasMessageContaining("A second cluster");
+        assertThat(objects.keys()).containsAll(before);
+
+        clone.configure(
+                "remote.storage.discard.history",
+                clone.taker.secondCluster().orElseThrow().id());
+        clone.taker.take(false);
+        assertThat(clone.points.numbers()).hasSize(3);
+
+        assertThatThrownBy(() -> cluster.taker.take(false)).hasMessageContaining("does not know");
+        assertThat(clone.taker.secondCluster()).as("the original still runs").isPresent();
     }
 
     @Test

@@ -14,7 +14,23 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoreChecksTest {
     private static StoreRow row(int broker, String problem, String error, long ageMs, long intervalMs) {
         return new StoreRow(
-                broker, "s3://logs", false, problem, 0, 0, 0, 0, error, error, "", ageMs, intervalMs, error, "", "");
+                broker,
+                "s3://logs",
+                false,
+                problem,
+                0,
+                0,
+                0,
+                0,
+                error,
+                error,
+                "",
+                ageMs,
+                intervalMs,
+                error,
+                "",
+                "",
+                "");
     }
 
     private static List<Finding> findings(List<StoreRow> rows) {

@@ -14,8 +14,8 @@ import java.util.function.LongSupplier;
 import org.apache.kafka.common.Uuid;
 
 /**
- * Deletes the objects that no kept restore point needs. The caller must have ruled out an {@link UnknownHistory} after its listing. Used
- * by one thread. All methods block, unless they say otherwise.
+ * Deletes the objects that no kept restore point needs. The caller must have ruled out an {@link UnknownHistory} and a
+ * {@link SecondCluster} after its listing. Used by one thread. All methods block, unless they say otherwise.
  */
 public final class PointCleanup {
     private final PointKeys keys;

@@ -62,13 +62,17 @@ public record UnknownHistory(String url, Uuid clusterId, ObjectStore.Listed newe
         return number() + "-" + Long.toHexString(newest.modifiedMs());
     }
 
-    /** Deletes the unknown points. The newest root goes last, so that an interrupted call leaves the id valid. Blocks. */
+    /** Deletes the unknown points, and the {@link SecondCluster} that this cluster has announced. The newest root goes last, so that an interrupted call leaves the id valid. Blocks. */
     public void discard(ObjectStore store, ClusterImage latest) throws IOException {
         PointStore points = new PointStore(store, clusterId);
         Set<String> unknown = points.objects().keySet().stream()
                 .filter(key -> PointKeys.number(key).orElse(0) > highestNumber(latest))
                 .collect(Collectors.toSet());
         points.deleteUnused(unknown, Set.of(newest.key()), number() + 1);
+        Optional<SecondCluster> announced = SecondCluster.find(store, clusterId);
+        if (announced.isPresent()) {
+            announced.get().discard(store);
+        }
         store.delete(List.of(newest.key()));
     }
 

@@ -65,9 +65,10 @@ public final class OrphanSegments {
     }
 
     private ByteBuffer batchAt(String stem, long endOffset, long offset) throws IOException {
-        SegmentIndex index = SegmentIndex.read(store, stem + ObjectNames.INDEX, endOffset);
-        ByteBuffer block =
-                Blocks.download(store, stem + ObjectNames.DATA, index.blocks().get(index.blockAt(offset)));
+        SegmentIndex index =
+                RemoteLogCheck.readTwice(() -> SegmentIndex.read(store, stem + ObjectNames.INDEX, endOffset));
+        ByteBuffer block = RemoteLogCheck.readTwice(() ->
+                Blocks.download(store, stem + ObjectNames.DATA, index.blocks().get(index.blockAt(offset))));
         return Blocks.batchesOf(block, offset, offset + 1);
     }
 }

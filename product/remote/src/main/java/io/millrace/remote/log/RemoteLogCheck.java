@@ -258,7 +258,7 @@ public final class RemoteLogCheck {
     }
 
     /** The first copy may have been damaged on its way. */
-    private static <T> T readTwice(IoSupplier<T> read) throws IOException {
+    static <T> T readTwice(IoSupplier<T> read) throws IOException {
         try {
             return read.get();
         } catch (DamagedObjectException first) {

@@ -2,6 +2,7 @@ package io.millrace.remote.upload;
 
 import com.google.common.math.LongMath;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.remote.history.SecondCluster;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.log.DamagedObjectException;
 import io.millrace.remote.store.MissingObjectException;
@@ -20,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the sweeps of one folder, one at a time. A sweep waits until no kept restore point can need its objects, and until this broker
  * has known it for {@code remote.storage.delete.delay.ms}, so that readers of older pointers have finished. No clocks are compared. It
- * deletes nothing while the store has an {@link UnknownHistory}. Used on the loop.
+ * deletes nothing while the store has an {@link UnknownHistory} or a {@link SecondCluster}. Used on the loop.
  */
 final class Sweeper {
     private static final Logger LOG = LoggerFactory.getLogger(Sweeper.class);
@@ -99,7 +100,10 @@ final class Sweeper {
         ClusterImage image = services.image;
         ObjectStore store = services.environment.store();
         return services.sweeps
-                .submit(() -> new Found(search(sweep, store, image), UnknownHistory.suspect(store, image)))
+                .submit(() -> new Found(
+                        search(sweep, store, image),
+                        UnknownHistory.suspect(store, image),
+                        SecondCluster.find(store, image.clusterId())))
                 .thenCompose(found -> services.latestImage().thenCompose(latest -> delete(sweep, found, latest)));
     }
 
@@ -122,12 +126,15 @@ final class Sweeper {
         }
     }
 
-    private record Found(Garbage garbage, Optional<UnknownHistory> history) {}
+    private record Found(Garbage garbage, Optional<UnknownHistory> history, Optional<SecondCluster> second) {}
 
     private CompletableFuture<?> delete(Sweep sweep, Found found, ClusterImage latest) {
-        Optional<UnknownHistory> unknown = found.history().filter(history -> history.isUnknownTo(latest));
-        if (unknown.isPresent()) {
-            return CompletableFuture.failedFuture(new IOException(unknown.get().message()));
+        Optional<String> obstacle = found.history()
+                .filter(history -> history.isUnknownTo(latest))
+                .map(UnknownHistory::message)
+                .or(() -> found.second().map(SecondCluster::message));
+        if (obstacle.isPresent()) {
+            return CompletableFuture.failedFuture(new IOException(obstacle.get()));
         }
         Garbage garbage = found.garbage();
         Optional<Long> newestOwn = sweep.newestOwnVersion(latest);

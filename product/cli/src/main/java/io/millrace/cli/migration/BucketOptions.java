@@ -31,6 +31,13 @@ final class BucketOptions {
     Long point;
 
     @Option(
+            names = "--in-place",
+            description =
+                    "With a URL: do not copy the tiered segments, but read them in the folder of the original cluster."
+                            + " Only if that cluster never runs again, because it would delete them.")
+    boolean inPlace;
+
+    @Option(
             names = "--endpoint",
             paramLabel = "URL",
             description = "Address of the S3 server. Default: remote.storage.s3.endpoint of the target.")
@@ -54,7 +61,9 @@ final class BucketOptions {
     Boolean pathStyle;
 
     boolean isAnySet() {
-        return list || Stream.of(cluster, point, endpoint, region, pathStyle).anyMatch(Objects::nonNull);
+        return list
+                || inPlace
+                || Stream.of(cluster, point, endpoint, region, pathStyle).anyMatch(Objects::nonNull);
     }
 
     StoreOptions store(String url) {

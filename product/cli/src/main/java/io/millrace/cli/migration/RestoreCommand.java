@@ -37,7 +37,7 @@ import picocli.CommandLine.Parameters;
         and continues where it stopped when you run it again. Connectors and submitted queries are restored stopped.
 
         A URL is the remote.storage.url of the lost cluster. The target must be a new cluster with the same URL, which no
-        producer has used yet. Old segments stay in the store. Credentials come from the usual AWS sources.\
+        producer has used yet. Tiered segments are copied too. Credentials come from the usual AWS sources.\
         """,
         footer = OmissionOption.HELP + """
         Examples:
@@ -68,7 +68,7 @@ public final class RestoreCommand extends TransferCommand {
     @Option(
             names = "--allow-expired",
             description =
-                    "Restore although half of a topic's records or more are older than its retention.ms. The broker deletes them.")
+                    "Restore although records have become older than their topic's retention.ms. The broker deletes them.")
     boolean allowExpired;
 
     @Mixin
@@ -91,7 +91,7 @@ public final class RestoreCommand extends TransferCommand {
         }
         if (bucket.isAnySet()) {
             throw CliException.usage(
-                    "--list, --cluster, --point, --endpoint, --region and --path-style need a URL such as s3://bucket/prefix or"
+                    "--list, --cluster, --point, --in-place, --endpoint, --region and --path-style need a URL such as s3://bucket/prefix or"
                             + " file:///mnt/archive, not " + source + '.');
         }
         var restore = new RestoreRun(Path.of(source), this);
@@ -109,7 +109,8 @@ public final class RestoreCommand extends TransferCommand {
                 topics.selection(),
                 config,
                 omissions.allowed,
-                allowExpired);
+                allowExpired,
+                bucket.inPlace);
         try (var target = connect(client)) {
             return printReport(new PointRestore(target, choices, this).run(options.settings(), Amounts::duration));
         }

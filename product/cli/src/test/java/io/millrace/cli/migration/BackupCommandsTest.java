@@ -162,7 +162,7 @@ class BackupCommandsTest {
     }
 
     @Test
-    void restoresABusyTopicWhoseOldestRecordsHaveJustExpired(@TempDir Path directory) throws Exception {
+    void restoresATopicWhoseOldestRecordsHadExpiredBeforeTheBackup(@TempDir Path directory) throws Exception {
         try (var producer = source.producer(Map.of())) {
             for (int days = 8; days >= 0; days -= 2) {
                 long timeMs = System.currentTimeMillis() - Duration.ofDays(days).toMillis();
@@ -173,6 +173,22 @@ class BackupCommandsTest {
 
         assertThat(target.run("restore " + directory + " --topic busy"))
                 .contains("Restored 5 records", "1 of 5 in busy");
+    }
+
+    @Test
+    void refusesToDeleteASingleRecordThatWasWithinRetentionAtTheBackup(@TempDir Path directory) throws Exception {
+        try (var producer = source.producer(Map.of())) {
+            for (int days : List.of(6, 1, 1, 0)) {
+                long timeMs = System.currentTimeMillis() - Duration.ofDays(days).toMillis();
+                producer.send(new ProducerRecord<>("week", 0, timeMs, "k", "v")).get();
+            }
+        }
+        source.run("backup " + directory + " --topic week");
+
+        assertThat(target.run(
+                        ExitCode.FAILED, "restore " + directory + " --topic week --config retention.ms=432000000"))
+                .contains("1 of 4 in week", "--allow-expired", "--config retention.ms=-1");
+        assertThat(target.image().topic("week")).isEmpty();
     }
 
     @Test

@@ -198,7 +198,7 @@ class PointRestoreTest {
         Map<String, Long> inherited = objectsOf(first);
 
         LocalCluster second = start();
-        String output = second.run("restore " + url() + " --verify");
+        String output = second.run("restore " + url() + " --verify --in-place");
 
         assertThat(output).contains(" s ago", "cluster " + first, "restore.point.enable=false: scratch.");
         assertThat(second.read("events")).isEqualTo(expected);
@@ -208,7 +208,7 @@ class PointRestoreTest {
         assertThat(committed(second, "ahead")).isEqualTo(9);
         assertThat(second.run("group describe sharers --json")).contains("\"start\":3");
         assertThat(second.run("quota list")).contains("slow").containsPattern("team. +partitions +7");
-        assertThat(second.run("restore " + url() + " --json"))
+        assertThat(second.run("restore " + url() + " --json --in-place"))
                 .as("a second run")
                 .contains("\"records\":0", "\"topicsWithoutRecords\":[\"scratch\"]");
 
@@ -217,6 +217,7 @@ class PointRestoreTest {
         assertThat(second.read("events"))
                 .as("the first producers of both clusters have different ids")
                 .isEqualTo(expected);
+        assertThat(BucketBrokers.pointer(second, "events").inheritedBytes()).isPositive();
         Uuid secondId = id(second);
         nextPoint(secondId);
         stopAll();
@@ -228,6 +229,7 @@ class PointRestoreTest {
 
         assertThat(third.read("events")).isEqualTo(expected);
         assertThat(committed(third, "readers")).isEqualTo(2);
+        assertThat(BucketBrokers.pointer(third, "events").inheritedBytes()).isZero();
         assertThat(objectsOf(first)).isEqualTo(inherited);
     }
 

@@ -89,7 +89,7 @@ class RestoredSettingsTest {
     }
 
     @Test
-    void namesTheFewExpiredRecordsInRemoteSegments() throws Exception {
+    void refusesToDeleteASegmentThatTheOriginalKept() throws Exception {
         LocalCluster source = bucket.start("source", POINT_INTERVAL, "100");
         source.run("topic create events -c retention.ms=-1" + TIERED);
         try (var producer = source.producer(Map.of())) {
@@ -99,7 +99,11 @@ class RestoredSettingsTest {
         produce(source, "events", 1, 3);
         bucket.segment(source, "events", 1);
 
-        assertThat(replace(source).run("restore " + bucket.url() + " --config retention.ms=86400000"))
+        LocalCluster target = replace(source);
+        String restore = "restore " + bucket.url() + " --config retention.ms=86400000";
+
+        assertThat(target.run(ExitCode.FAILED, restore)).contains("1 of 3 in events", "Nothing was changed");
+        assertThat(target.run(restore + " --allow-expired"))
                 .contains("older than their topic's retention.ms: 1 of 3 in events");
     }
 
@@ -125,12 +129,16 @@ class RestoredSettingsTest {
         source.run("topic create " + included + " -c cleanup.policy=compact -c restore.point.enable=true");
         source.produce(hidden, "connector-secret");
         source.produce(included, "connector-db");
+        String advice = "config set --topic " + hidden + " restore.point.enable=";
+        assertThat(source.run("doctor")).contains(hidden + " are in no restore point", advice + "true");
         LocalCluster target = replace(source);
 
         assertThat(target.run(ExitCode.FAILED, "restore " + bucket.url()))
                 .contains("lacks the connectors and submitted queries in " + hidden + ',');
         target.run("restore " + bucket.url() + " --allow-incomplete");
 
+        target.run(advice + "false");
+        assertThat(target.run("doctor")).doesNotContain("in no restore point");
         assertThat(target.read(hidden)).isEmpty();
         assertThat(target.read(included))
                 .satisfiesExactly(

@@ -13,7 +13,8 @@ import java.util.zip.CRC32C;
  *  12   8  position of the catalogue
  *  20   4  size of the catalogue
  *  24      chunks: record batches of one partition each, as the broker sent them
- *          catalogue, up to the end of the file: see {@link BackupCatalogueV1}
+ *          catalogue, up to the end of the file: see {@link BackupCatalogueV1}. In all versions, 8 bytes can follow its
+ *          fields: the time at which the backup began, in ms. Millrace 1.2 and earlier neither write nor read them
  * </pre>
  */
 final class BackupFormatV1 {

@@ -27,6 +27,7 @@ final class BackupReader implements BatchSource {
     private final Path file;
     private final FileChannel channel;
     private final ClusterSnapshot snapshot;
+    private final long timeMs;
     private final List<BackupCatalogueV2.SchemaPage> schemaPages;
     private final Map<TopicPartition, PartitionRange> ranges = new HashMap<>();
     private final Map<TopicPartition, NavigableMap<Long, BackupCatalogueV1.Chunk>> chunksByEnd = new HashMap<>();
@@ -35,7 +36,10 @@ final class BackupReader implements BatchSource {
     BackupReader(Path file, FileChannel channel) throws IOException {
         this.file = file;
         this.channel = channel;
-        BackupCatalogueV2 whole = readCatalogue();
+        ByteBuffer header = readHeader();
+        ByteBuffer bytes = readCatalogue(header);
+        BackupCatalogueV2 whole = decode(header.getInt(BackupFormatV1.VERSION), bytes);
+        this.timeMs = bytes.remaining() >= Long.BYTES ? bytes.getLong() : 0;
         BackupCatalogueV1 catalogue = whole.topics();
         this.schemaPages = whole.schemaPages();
         this.snapshot = catalogue.snapshot();
@@ -47,7 +51,7 @@ final class BackupReader implements BatchSource {
                         .put(chunk.endOffset(), chunk));
     }
 
-    private BackupCatalogueV2 readCatalogue() throws IOException {
+    private ByteBuffer readHeader() throws IOException {
         ByteBuffer header = ByteBuffer.allocate(BackupFormatV1.HEADER_SIZE);
         Utils.readFully(channel, header, 0);
         if (header.hasRemaining() || header.getInt(BackupFormatV1.MAGIC) != BackupFormatV1.MAGIC_VALUE) {
@@ -58,12 +62,19 @@ final class BackupReader implements BatchSource {
             throw new MigrationException(file + " has format version " + version
                     + ". Restore it with the version of Millrace that wrote it.");
         }
+        return header;
+    }
+
+    private ByteBuffer readCatalogue(ByteBuffer header) throws IOException {
         long position = header.getLong(BackupFormatV1.CATALOGUE_POSITION);
         int size = header.getInt(BackupFormatV1.CATALOGUE_SIZE);
         if (position < 0 || size < 0 || position + size != channel.size()) {
             throw damaged("it has " + channel.size() + " bytes instead of " + (position + size));
         }
-        ByteBuffer catalogue = readChecked(position, size, header.getInt(BackupFormatV1.CATALOGUE_CRC), "its metadata");
+        return readChecked(position, size, header.getInt(BackupFormatV1.CATALOGUE_CRC), "its metadata");
+    }
+
+    private static BackupCatalogueV2 decode(int version, ByteBuffer catalogue) {
         return switch (version) {
             case BackupFormatV1.VERSION_VALUE -> new BackupCatalogueV2(BackupCatalogueV1.decode(catalogue), List.of());
             case BackupCatalogueV2.VERSION_VALUE -> BackupCatalogueV2.decode(catalogue);
@@ -96,6 +107,11 @@ final class BackupReader implements BatchSource {
                 .<SchemaImport.SavedPage>map(
                         page -> () -> Utils.utf8(readChecked(page.position(), page.size(), page.crc(), "schemas")))
                 .toList();
+    }
+
+    /** Returns the time at which the backup began, or 0 if the file does not have it. */
+    long timeMs() {
+        return timeMs;
     }
 
     ClusterSnapshot snapshot() {

@@ -28,6 +28,7 @@ final class BackupWriter implements AutoCloseable {
     private final Path directory;
     private final Path partial;
     private final FileChannel channel;
+    private final long startMs = System.currentTimeMillis();
     private final List<BackupCatalogueV1.Chunk> chunks = new ArrayList<>();
     private final Map<TopicPartition, PartitionRange> ranges = new ConcurrentHashMap<>();
 
@@ -136,11 +137,13 @@ final class BackupWriter implements AutoCloseable {
         if (snapshot.policies().userGroups().areUsed(snapshot.policies().acls())) {
             version = BackupCatalogueV3.VERSION_VALUE;
         }
-        ByteBuffer catalogue = switch (version) {
+        ByteBuffer fields = switch (version) {
             case BackupFormatV1.VERSION_VALUE -> topics.encode();
             case BackupCatalogueV2.VERSION_VALUE -> new BackupCatalogueV2(topics, schemaPages).encode();
             default -> BackupCatalogueV3.encode(new BackupCatalogueV2(topics, schemaPages));
         };
+        ByteBuffer catalogue =
+                RawBatches.join(List.of(fields, ByteBuffer.allocate(Long.BYTES).putLong(0, startMs)));
         ByteBuffer header = BackupFormatV1.header(version, channel.position(), catalogue);
         Utils.writeFully(channel, catalogue);
         Utils.writeFully(channel.position(0), header);

@@ -48,15 +48,17 @@ public final class RestoreRun {
         topicConfig.forEach(TopicConfigs.catalogue()::parse);
         try (FileChannel channel = FileChannel.open(file)) {
             var backup = new BackupReader(file, channel);
-            ClusterSnapshot all = backup.snapshot().withTopicConfig(topicConfig);
-            ClusterSnapshot chosen = all.only(selection.select(all.topicNames()))
+            ClusterSnapshot all = backup.snapshot();
+            ClusterSnapshot saved = all.only(selection.select(all.topicNames()))
                     .with(selection.isWholeCluster() ? all.policies() : ClusterPolicies.NONE);
+            ClusterSnapshot chosen = saved.withTopicConfig(topicConfig);
             var warnings = new TransferWarnings(listener);
             new ExpiredRecords(allowExpired, warnings)
                     .check(
-                            chosen,
-                            (range, hasExpired) -> ExpiredRecords.read(backup, range, hasExpired),
-                            System.currentTimeMillis());
+                            saved,
+                            backup.timeMs(),
+                            topicConfig,
+                            (range, hasExpired) -> ExpiredRecords.read(backup, range, hasExpired));
             var copy = new ClusterCopy(
                     backup,
                     "",

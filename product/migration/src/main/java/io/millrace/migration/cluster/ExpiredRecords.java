@@ -16,8 +16,8 @@ import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
- * Checks before a restore what retention is going to delete of it. Restored records keep their timestamps. The oldest records of any busy
- * topic have just expired, and the original would have deleted them too. So only the loss of half of a topic stops a restore.
+ * Checks before a restore what retention is going to delete of it. Restored records keep their timestamps. Only those may go without
+ * the user's consent that had expired already when they were saved, and never all of a topic.
  *
  * @param accepted whether the user has accepted any such loss
  */
@@ -55,24 +55,17 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
         return new Expiry(found ? range.offsets() : 0, range.offsets());
     }
 
-    /** @throws MigrationException if a topic would lose half of its records or more */
-    public void check(ClusterSnapshot snapshot, Search search, long nowMs) {
-        Map<String, TimeRetention> retentions =
-                snapshot.topics().stream().collect(Collectors.toMap(TopicDefinition::name, TopicDefinition::retention));
-        Map<String, Expiry> topics = new TreeMap<>();
-        for (PartitionRange range : snapshot.ranges()) {
-            TimeRetention retention =
-                    Objects.requireNonNull(retentions.get(range.partition().topic()));
-            if (retention.retentionMs() >= 0) {
-                topics.merge(
-                        range.partition().topic(),
-                        search.in(range, timeMs -> retention.hasExpired(timeMs, nowMs)),
-                        Expiry::plus);
-            }
-        }
-        topics.values().removeIf(topic -> topic.expired() == 0);
+    /**
+     * @param savedMs the time of the backup or point; 0 if it is not known
+     * @param topicConfig replaces the saved configuration of each topic
+     * @throws MigrationException if a topic would lose records that were within its retention at that time, or all its records
+     */
+    public void check(ClusterSnapshot saved, long savedMs, Map<String, String> topicConfig, Search search) {
+        Map<String, Expiry> topics = expired(saved.withTopicConfig(topicConfig), search, System.currentTimeMillis());
+        Map<String, Expiry> before = expired(saved.only(topics.keySet()), search, savedMs);
         Map<String, Expiry> lost = new TreeMap<>(topics);
-        lost.values().removeIf(topic -> topic.expired() < topic.all() - topic.expired());
+        before.forEach((topic, then) -> lost.computeIfPresent(
+                topic, (_, now) -> now.expired() > then.expired() || now.expired() == now.all() ? now : null));
         if (!accepted && !lost.isEmpty()) {
             throw new MigrationException(
                     "Within minutes, the broker would delete the restored records that are older than their topic's retention.ms: "
@@ -84,6 +77,25 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
             warnings.add("The broker deletes the restored records that are older than their topic's retention.ms: "
                     + describe(topics) + '.');
         }
+    }
+
+    /** Returns the topics that have expired records at a time. */
+    private static Map<String, Expiry> expired(ClusterSnapshot snapshot, Search search, long atMs) {
+        Map<String, TimeRetention> retentions =
+                snapshot.topics().stream().collect(Collectors.toMap(TopicDefinition::name, TopicDefinition::retention));
+        Map<String, Expiry> topics = new TreeMap<>();
+        for (PartitionRange range : snapshot.ranges()) {
+            TimeRetention retention =
+                    Objects.requireNonNull(retentions.get(range.partition().topic()));
+            if (retention.retentionMs() >= 0) {
+                topics.merge(
+                        range.partition().topic(),
+                        search.in(range, timeMs -> retention.hasExpired(timeMs, atMs)),
+                        Expiry::plus);
+            }
+        }
+        topics.values().removeIf(topic -> topic.expired() == 0);
+        return topics;
     }
 
     private static String describe(Map<String, Expiry> topics) {

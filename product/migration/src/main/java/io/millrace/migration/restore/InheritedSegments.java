@@ -24,14 +24,8 @@ record InheritedSegments(PointSource source, PartitionWorkers workers) {
      * @param downloads whether to compare all segments with their checksums, instead of only looking for them
      */
     List<String> losses(Collection<TopicPartition> partitions, boolean downloads) {
-        List<PartitionRange> ranges = partitions.stream()
-                .map(source::partition)
-                .filter(saved -> saved.remote().isPresent())
-                .map(saved ->
-                        new PartitionRange(saved.id().topicPartition(), saved.startOffset(), saved.tailOffset(), false))
-                .toList();
         Set<String> found = new ConcurrentSkipListSet<>();
-        workers.run("Checking the remote segments", ranges, (range, progress) -> {
+        workers.run("Checking the remote segments", ranges(partitions), (range, progress) -> {
             check(range, downloads)
                     .forEach(lost -> found.add(lost.describe(range.partition())
                             + " Consumers cannot pass these offsets. Put the objects back, or delete the records before offset "
@@ -47,7 +41,20 @@ record InheritedSegments(PointSource source, PartitionWorkers workers) {
         return named;
     }
 
-    private List<UnreadableRange> check(PartitionRange range, boolean downloads) {
+    /** Returns the remote offsets of those partitions that have a pointer. */
+    List<PartitionRange> ranges(Collection<TopicPartition> partitions) {
+        return partitions.stream()
+                .map(source::partition)
+                .filter(saved -> saved.remote().isPresent())
+                .map(saved -> new PartitionRange(
+                        saved.id().topicPartition(),
+                        Math.min(saved.startOffset(), saved.tailOffset()),
+                        saved.tailOffset(),
+                        false))
+                .toList();
+    }
+
+    List<UnreadableRange> check(PartitionRange range, boolean downloads) {
         RemoteLog log = source.partition(range.partition()).remote().orElseThrow();
         RemoteLogCheck.Depth depth = downloads ? RemoteLogCheck.Depth.RECORDS : RemoteLogCheck.Depth.LISTING;
         try {

@@ -11,6 +11,7 @@ import org.apache.kafka.common.Uuid;
  * @param cluster empty for the obvious one
  * @param point empty for the latest intact one
  * @param topicConfig replaces the saved configuration of each topic
+ * @param inPlace whether the target reads the remote segments in the folder of the original, instead of getting a copy
  */
 public record PointOptions(
         StoreOptions store,
@@ -19,4 +20,5 @@ public record PointOptions(
         TopicSelection selection,
         Map<String, String> topicConfig,
         boolean allowIncomplete,
-        boolean allowExpired) {}
+        boolean allowExpired,
+        boolean inPlace) {}

@@ -77,9 +77,13 @@ public final class PointRestore {
             String description = "point " + point.number() + " of cluster " + point.clusterId() + ", taken at "
                     + time(point.timeMs()) + ", " + duration.apply(ageMs) + " ago";
             listener.progress("Restoring " + description);
-            ClusterSnapshot chosen = source.snapshot(options.selection()).withTopicConfig(options.topicConfig());
+            ClusterSnapshot saved = source.snapshot(options.selection());
+            new ExpiredRecords(options.allowExpired(), warnings)
+                    .check(saved, point.timeMs(), options.topicConfig(), source::expiry);
             TransferReport report = restore(
-                    new DeletedSegments(source).asChunks(chosen, System.currentTimeMillis()),
+                    options.inPlace()
+                            ? source
+                            : new CopiedSegments(source, workers).asChunks(saved.partitions(), settings.verifiesAll()),
                     settings,
                     earlier.filter(origin -> origin.clusterId().equals(point.clusterId())));
             report.add("The source was " + description + '.');
@@ -95,7 +99,6 @@ public final class PointRestore {
     private TransferReport restore(PointSource source, CopySettings settings, Optional<RestoreOrigin> earlier) {
         PointSummary point = source.point().summary();
         ClusterSnapshot chosen = source.snapshot(options.selection()).withTopicConfig(options.topicConfig());
-        new ExpiredRecords(options.allowExpired(), warnings).check(chosen, source::expiry, System.currentTimeMillis());
         var copy = new ClusterCopy(
                 source, point.clusterId().toString(), logs, settings, workers, StoppedTopics.never(), warnings);
         copy.restoreConnectorsStopped(chosen);
@@ -107,9 +110,7 @@ public final class PointRestore {
         List<SchemaImport.SavedPage> schemaPages = settings.copiesSchemas() ? source.schemaPages() : List.of();
         schemas.check(schemaPages);
         List<String> lacking = warnOfMissingParts(source, chosen);
-        List<String> losses =
-                new InheritedSegments(source, workers).losses(snapshot.partitions(), settings.verifiesAll());
-        losses.forEach(warnings::addOmission);
+        List<String> losses = warnOfLostSegments(source, snapshot, settings.verifiesAll());
 
         Map<TopicPartition, Long> ends = new HashMap<>();
         copy.copyTopics(chosen, existing -> {
@@ -154,15 +155,29 @@ public final class PointRestore {
         return report;
     }
 
+    private List<String> warnOfLostSegments(PointSource source, ClusterSnapshot snapshot, boolean downloads) {
+        List<String> losses =
+                new InheritedSegments(source, workers).losses(snapshot.partitions(), downloads || !options.inPlace());
+        losses.forEach(warnings::addOmission);
+        if (!losses.isEmpty() && !options.inPlace()) {
+            warnings.addOmission(
+                    "The remote segments of these partitions are not copied. The target reads them in the folder of"
+                            + " the original cluster, which deletes them if it still runs.");
+        }
+        return losses;
+    }
+
     private static void addRemoteBytes(TransferReport report, PointSource source, ClusterSnapshot snapshot) {
         long remoteBytes = snapshot.partitions().stream()
                 .flatMap(each -> source.partition(each).remote().stream())
                 .mapToLong(RemoteLog::sizeInBytes)
                 .sum();
-        report.add(String.format(
-                Locale.ROOT,
-                "Another %,d bytes of older records stay in the object store, where the brokers read them.",
-                remoteBytes));
+        if (remoteBytes > 0) {
+            report.add(String.format(
+                    Locale.ROOT,
+                    "Another %,d bytes of older records stay in the object store, where the brokers read them.",
+                    remoteBytes));
+        }
         report.put("remoteBytes", remoteBytes);
     }
 

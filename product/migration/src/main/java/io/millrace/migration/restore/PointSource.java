@@ -201,6 +201,13 @@ final class PointSource implements BatchSource {
                 }
             }
             return List.of();
+        } catch (DamagedObjectException | MissingObjectException e) {
+            throw new MigrationException(
+                    "Cannot read the records of " + range.partition() + ": " + e.getMessage()
+                            + ". If the original cluster has dropped this point meanwhile, continue with --point and the latest"
+                            + " number of --list. To restore all but a damaged segment, delete the topic in the target, and run the"
+                            + " command again with --verify.",
+                    e);
         } catch (IOException e) {
             throw new MigrationException(
                     "Cannot read the records of " + range.partition() + ": " + e.getMessage()
@@ -246,7 +253,7 @@ final class PointSource implements BatchSource {
     }
 
     /** Returns the start of the first remote segment that retention keeps, or that of the tail. */
-    long firstKeptOffset(SavedPartition saved, LongPredicate hasExpired) {
+    private long firstKeptOffset(SavedPartition saved, LongPredicate hasExpired) {
         RemoteLog log = saved.remote().orElseThrow();
         if (!hasExpired.test(log.oldest().retentionTimestampMs())) {
             return saved.startOffset();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.millrace.cli.Main;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.RegistryTransport;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.RawBatches;
@@ -76,6 +77,10 @@ public final class LocalCluster implements AutoCloseable {
 
     public RegistryClient registry() {
         return new RegistryClient(broker.registry());
+    }
+
+    public RegistryTransport registryTransport() {
+        return broker.registry();
     }
 
     /** Opens a port for the registry. */

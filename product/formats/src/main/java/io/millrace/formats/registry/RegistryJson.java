@@ -6,12 +6,15 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.formats.registry.VersionedSchema.Attachment;
 import io.millrace.formats.schema.BoundedJsonFactory;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -109,7 +112,27 @@ final class RegistryJson {
                 number(json, "version"),
                 number(json, "id"),
                 json.path("guid").textValue(),
-                source(json));
+                source(json),
+                attachments(json));
+    }
+
+    private static Set<Attachment> attachments(JsonNode json) {
+        Set<Attachment> found = EnumSet.noneOf(Attachment.class);
+        if (hasContent(json.path("metadata"))) {
+            found.add(Attachment.METADATA);
+        }
+        if (hasContent(json.path("ruleSet"))) {
+            found.add(Attachment.RULES);
+        }
+        return found;
+    }
+
+    /** Confluent's tools only note the number of a version in {@code confluent:version}. */
+    private static boolean hasContent(JsonNode json) {
+        return json.isObject()
+                ? json.propertyStream()
+                        .anyMatch(field -> !field.getKey().equals("confluent:version") && hasContent(field.getValue()))
+                : !json.isEmpty() || (json.isValueNode() && !json.isNull());
     }
 
     static String text(JsonNode json, String name) throws IOException {

@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,7 @@ public final class SchemaEncoders {
         }
         return SchemaEncoder.of(
                 registry,
-                new VersionedSchema(choice.subject(), RegistryClient.LATEST, id, null, source),
+                new VersionedSchema(choice.subject(), RegistryClient.LATEST, id, null, source, Set.of()),
                 choice.message());
     }
 

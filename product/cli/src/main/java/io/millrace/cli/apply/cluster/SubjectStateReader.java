@@ -13,6 +13,7 @@ import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.RegistryErrorException;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.registry.VersionedSchema;
 import io.millrace.migration.admin.VisibilityProbes;
 import io.millrace.migration.schemas.RegistryUnavailableException;
 import io.millrace.registry.state.Companions;
@@ -120,8 +121,13 @@ record SubjectStateReader(
     private SubjectSpec read(String subject, Map<String, CompatibilityLevel> defaultLevels) throws IOException {
         List<SchemaVersion> versions = new ArrayList<>();
         for (int number : numbers(subject, false)) {
+            VersionedSchema version = registry.version(subject, number, false);
+            SchemaSource source = version.source();
+            // Without the names of its rules, so that it equals the entry of a file.
             versions.add(new SchemaVersion(
-                    number, registry.version(subject, number, false).source()));
+                    number,
+                    new SchemaSource(source.type(), source.text(), source.references()),
+                    version.attachments()));
         }
         Optional<CompatibilityLevel> level = registry.compatibility(subject).map(CompatibilityLevel::valueOf);
         SubjectSpec inFile = wanted.subjects().get(subject);
@@ -182,7 +188,7 @@ record SubjectStateReader(
         try {
             registry.lookUp(subject, source, false).ifPresent(same -> {
                 List<SchemaVersion> versions = new ArrayList<>(present.versions());
-                versions.add(new SchemaVersion(same.version(), source));
+                versions.add(new SchemaVersion(same.version(), source, same.attachments()));
                 found.subjects().put(subject, new SubjectSpec(present.compatibility(), versions, present.lastNumber()));
             });
         } catch (RegistryErrorException e) {

@@ -7,6 +7,7 @@ import io.millrace.cli.apply.plan.Section;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.system.Amounts;
+import io.millrace.system.UntrustedText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -81,6 +82,16 @@ public final class ExportDocument {
                 && !state.resources().topics().isEmpty()) {
             omissions.add("Without replicationFactor where it is " + usualReplicas(state)
                     + ". That is assumed to be the cluster's default, which you may not read.");
+        }
+        List<String> withAttachments = state.resources().subjects().entrySet().stream()
+                .filter(subject -> subject.getValue().versions().stream()
+                        .anyMatch(version -> !version.attachments().isEmpty()))
+                .map(subject -> UntrustedText.oneLine(subject.getKey()))
+                .toList();
+        if (!withAttachments.isEmpty()) {
+            omissions.add(
+                    "Without the rules and metadata of schemas, so apply does not register the versions with 'omitted' in: "
+                            + Amounts.firstOf(withAttachments, NAMED_MAX));
         }
         for (Section section : List.of(Section.SCHEMAS, Section.CONNECTORS)) {
             String reason = state.traits().unsupported().get(section);

@@ -13,7 +13,7 @@ enum FileShape {
     QUOTA(
             "user defaultUser clientId defaultClientId ip defaultIp produce consume requestPercent partitionChanges connections"),
     SUBJECT("compatibility versions type schema file references"),
-    VERSION("version type schema file references"),
+    VERSION("version type schema file references omitted"),
     REFERENCE("name subject version"),
     CONNECTOR("workers config");
 

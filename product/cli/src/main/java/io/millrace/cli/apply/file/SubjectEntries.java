@@ -9,6 +9,7 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.schema.SchemaFile;
 import io.millrace.cli.schema.SchemaTypeGuess;
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.registry.VersionedSchema.Attachment;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.formats.schema.SchemaType;
@@ -70,7 +71,10 @@ final class SubjectEntries {
                 version.find("version")
                         .map(number -> number.positive(Integer.MAX_VALUE))
                         .orElse(Resources.UNSET),
-                new SchemaSource(type(version, schema), schema.text(), references));
+                new SchemaSource(type(version, schema), schema.text(), references),
+                version.itemsOf("omitted").stream()
+                        .map(name -> name.choice(List.of(Attachment.values())))
+                        .collect(Collectors.toSet()));
     }
 
     private static SchemaFile readFile(YamlValue name, Path beside) {
@@ -127,6 +131,11 @@ final class SubjectEntries {
                             .map(each -> JsonText.object(
                                     "name", each.name(), "subject", each.subject(), "version", each.version()))
                             .toList());
+        }
+        if (!version.attachments().isEmpty()) {
+            entry.put(
+                    "omitted",
+                    version.attachments().stream().sorted().map(AclText::word).toList());
         }
         return entry;
     }

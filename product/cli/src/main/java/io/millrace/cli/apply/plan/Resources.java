@@ -1,6 +1,7 @@
 package io.millrace.cli.apply.plan;
 
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.formats.registry.VersionedSchema.Attachment;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.team.TeamLimits;
@@ -91,8 +92,15 @@ public record Resources(
         }
     }
 
-    /** @param number in a file, the label that references use, or {@link #UNSET} */
-    public record SchemaVersion(int number, SchemaSource source) {}
+    /**
+     * @param number in a file, the label that references use, or {@link #UNSET}
+     * @param attachments those that the version has in a cluster. A file has only their names
+     */
+    public record SchemaVersion(int number, SchemaSource source, Set<Attachment> attachments) {
+        public SchemaVersion(int number, SchemaSource source) {
+            this(number, source, Set.of());
+        }
+    }
 
     /** @param config without the name */
     public record ConnectorSpec(Optional<String> workers, Map<String, String> config) {

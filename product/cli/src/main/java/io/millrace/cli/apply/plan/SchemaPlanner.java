@@ -151,6 +151,14 @@ final class SchemaPlanner {
                 .getOrDefault(id.name(), SubjectSpec.MISSING)
                 .compatibility()
                 .orElse(draft.cluster.defaultLevels().getOrDefault(id.name(), CompatibilityLevel.BACKWARD));
+        if (!version.entry().attachments().isEmpty()) {
+            draft.problem(
+                    id,
+                    "The new version " + number
+                            + " would lack the rules or metadata of its original, which files cannot hold."
+                            + " Copy the subject with 'millrace migrate', or register that version with the registry's REST API."
+                            + " To register it without them, remove 'omitted' from its entry.");
+        }
         if (version.isRenumbered()) {
             draft.warn(
                     id,

@@ -79,7 +79,8 @@ public final class VersionNumbering {
                         done(subject).stream()
                                 .filter(NumberedVersion::isNew)
                                 .map(version -> new SchemaVersion(version.number(), version.source())))
-                .filter(version -> version.source().equals(source))
+                .filter(version ->
+                        version.source().equals(source) && version.attachments().containsAll(entry.attachments()))
                 .map(SchemaVersion::number)
                 .toList();
         if (same.isEmpty()) {

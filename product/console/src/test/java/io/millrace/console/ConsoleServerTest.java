@@ -445,6 +445,15 @@ class ConsoleServerTest {
     }
 
     @Test
+    void doesNotCopyAHeaderWhoseNameIsNotUtf8() throws Exception {
+        console.createTopic("latin", 1);
+        console.post("produce", "{'topic':'latin','headers':{'größe':'1'}}");
+        console.post("produce", "{'topic':'latin','headers':{'gr\ufffd':'1'}}");
+        assertThat(console.post("send-again", "{'topic':'latin','target':'latin','records':'0:0,0:1'}"))
+                .contains("'sent':1", "not UTF-8");
+    }
+
+    @Test
     void explainsInvalidRequests() throws Exception {
         assertThat(console.send("produce", "{'topic':'missing'}")).contains("There is no topic missing");
         assertThat(console.send("produce", "{")).startsWith("400");

@@ -19,7 +19,7 @@ public final class ByteText {
     /** A multiple of three, so that base64 has no padding between pieces. */
     private static final int PIECE_BYTES = 3 << 12;
 
-    private static final int REPLACEMENT_CHARACTER = 0xFFFD;
+    public static final int REPLACEMENT_CHARACTER = 0xFFFD;
 
     private ByteText() {}
 

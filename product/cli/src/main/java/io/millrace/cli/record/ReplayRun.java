@@ -3,6 +3,7 @@ package io.millrace.cli.record;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.output.ProgressLine;
+import io.millrace.formats.HeaderNames;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -51,6 +52,8 @@ final class ReplayRun implements RecordDestination {
                     CliException.failed(
                             "It only refers to the failed record. Give it back to its share group with 'millrace queue redrive GROUP'."));
         }
+        HeaderNames.copyProblem(next.headers().toArray())
+                .ifPresent(reason -> fail(source, CliException.failed(reason)));
         if (failure.get() != null) {
             return;
         }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,7 +16,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.zip.CRC32C;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -173,5 +182,33 @@ class ReaderCommandsTest {
 
     private Set<String> places(String topic) {
         return Set.copyOf(lines("consume " + topic + " --until-end --format %k:%p"));
+    }
+
+    @Test
+    void replayStopsAtAHeaderWhoseNameIsNotUtf8() {
+        cluster.run("topic create latin latin-copy --partitions 1");
+        long offset = 0;
+        for (String name : List.of("größe", "grXe")) {
+            var batch = MemoryRecords.withRecords(
+                    offset++,
+                    Compression.NONE,
+                    new SimpleRecord(System.currentTimeMillis(), null, new byte[] {'v'}, new Header[] {
+                        new RecordHeader(name, null)
+                    }));
+            ByteBuffer bytes = batch.buffer();
+            if (name.equals("grXe")) {
+                int checked = DefaultRecordBatch.CRC_OFFSET + Integer.BYTES;
+                bytes.put(bytes.limit() - 3, (byte) 0xf6);
+                var checksum = new CRC32C();
+                checksum.update(bytes.duplicate().position(checked));
+                bytes.putInt(DefaultRecordBatch.CRC_OFFSET, (int) checksum.getValue());
+            }
+            assertThat(cluster.logs().append(new TopicPartition("latin", 0), bytes))
+                    .isTrue();
+        }
+
+        assertThat(cluster.run(ExitCode.FAILED, "replay latin --into latin-copy"))
+                .contains("latin-0@1", "not UTF-8");
+        assertThat(cluster.read("latin-copy")).containsExactly("0:v");
     }
 }

@@ -5,6 +5,7 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.formats.HeaderNames;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaEncoder;
@@ -111,6 +112,7 @@ public record ProducePage(ConsoleView view) {
             throw new ConsoleException(
                     partition + " has no committed record at offset " + offset + ". Read the topic again");
         }
+        ConsoleException.requireNone(HeaderNames.copyProblem(visitor.copy.headers()));
         return visitor.copy;
     }
 

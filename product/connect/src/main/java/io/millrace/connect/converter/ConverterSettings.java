@@ -68,7 +68,10 @@ final class ConverterSettings extends AbstractConfig {
     }
 
     AllowedLosses allowedLosses() {
-        return new AllowedLosses(getBoolean(AllowedLosses.FIELDS_KEY), getBoolean(AllowedLosses.DIGITS_KEY));
+        return new AllowedLosses(
+                getBoolean(AllowedLosses.FIELDS_KEY),
+                getBoolean(AllowedLosses.DIGITS_KEY),
+                getBoolean(AllowedLosses.MESSAGE_TYPE_KEY));
     }
 
     static ConfigDef definition() {
@@ -109,7 +112,13 @@ final class ConverterSettings extends AbstractConfig {
                         ConfigDef.Type.BOOLEAN,
                         false,
                         Importance.LOW,
-                        "Rounds numbers to doubles and truncates times to milliseconds, instead of failing the record.");
+                        "Rounds numbers to doubles and truncates times to milliseconds, instead of failing the record.")
+                .define(
+                        AllowedLosses.MESSAGE_TYPE_KEY,
+                        ConfigDef.Type.BOOLEAN,
+                        false,
+                        Importance.LOW,
+                        "Reads a Protobuf record that fits several nested messages as the one that its schema id suggests, instead of failing it.");
         for (String part : List.of("key", "value")) {
             keys.define(
                     part + STRATEGY,

@@ -357,7 +357,7 @@ final class JsonSchemaMapping {
             return schema.defaultValue() == null ? schema : ConnectValues.withDefault(schema, null);
         }
         try {
-            var reader = new JsonPayloadReader(schema, new OptionalDefaults(), new AllowedLosses(false, true));
+            var reader = new JsonPayloadReader(schema, new OptionalDefaults(), new AllowedLosses(false, true, false));
             return ConnectValues.withDefault(schema, reader.value(schema, value));
         } catch (DataException e) {
             // JSON Schema allows a default that does not fit its schema.

@@ -13,9 +13,11 @@ import com.google.protobuf.WrappersProto;
 import io.millrace.connect.converter.value.AllowedLosses;
 import io.millrace.connect.converter.value.ConnectValues;
 import io.millrace.connect.converter.value.SchemaAttributes;
+import io.millrace.formats.ByteText;
 import io.millrace.formats.protobuf.ProtobufSchema;
 import io.millrace.formats.registry.FramedBytes;
 import io.millrace.formats.schema.MessageChoice;
+import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
 import java.io.IOException;
 import java.math.BigDecimal;
@@ -29,7 +31,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.connect.data.Date;
 import org.apache.kafka.connect.data.Decimal;
@@ -42,8 +43,6 @@ import org.apache.kafka.connect.data.Time;
 import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.errors.DataException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Derives Connect's schemas from the messages of a Protobuf file of any producer, and decodes their payloads.
@@ -52,8 +51,6 @@ import org.slf4j.LoggerFactory;
  * version may add one, and sinks add only optional columns.
  */
 final class ProtobufPayloadReader implements PayloadReader {
-    private static final Logger LOG = LoggerFactory.getLogger(ProtobufPayloadReader.class);
-    private static final int WARNINGS_MAX = 20;
 
     /** By name, because Confluent's converter registers the file itself for a key such as a string. */
     private static final Set<String> GOOGLE_WRAPPERS = WrappersProto.getDescriptor().getMessageTypes().stream()
@@ -75,7 +72,9 @@ final class ProtobufPayloadReader implements PayloadReader {
     private final AllowedLosses losses;
     private final Map<MessageUse, Mapping> messages = new HashMap<>();
     private final Set<Descriptor> open = new HashSet<>();
-    private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+    /** The record that is being read has U+FFFD in a string of proto2, which the parser does not check. */
+    private boolean mayHaveReplacedBytes;
 
     ProtobufPayloadReader(ProtobufSchema file, boolean hasConfluentsName, AllowedLosses losses) {
         this.hasConfluentsName = hasConfluentsName;
@@ -90,13 +89,22 @@ final class ProtobufPayloadReader implements PayloadReader {
         if (ambiguity != null && choice.isArbitrary()) {
             throw new DataException(ambiguity);
         }
-        if (ambiguity != null && warned.size() < WARNINGS_MAX && warned.add(ambiguity)) {
-            LOG.warn("{}. Such records are read as the first of these", ambiguity);
+        if (ambiguity != null && !losses.messageType()) {
+            throw AllowedLosses.ambiguous(ambiguity);
         }
         Descriptor type = file.message(choice.indexes());
         Mapping root = message(new MessageUse(type, false, Map.of()));
         Message message = DynamicMessage.parseFrom(type, CodedInputStream.newInstance(payload.bytes()));
-        return new SchemaAndValue(root.schema(), root.step().read(whole(message)));
+        mayHaveReplacedBytes = false;
+        Object value = root.step().read(whole(message));
+        if (mayHaveReplacedBytes) {
+            file.decode(payload.bytes(), choice.indexes(), loss -> {
+                if (loss.endsWith(ParsedSchema.NOT_UTF8)) {
+                    throw new DataException(loss);
+                }
+            });
+        }
+        return new SchemaAndValue(root.schema(), value);
     }
 
     private Message whole(Object value) {
@@ -327,11 +335,16 @@ final class ProtobufPayloadReader implements PayloadReader {
         };
     }
 
-    private static Object readScalar(FieldDescriptor field, Schema schema, Object value, boolean followsConfluent) {
+    private Object readScalar(FieldDescriptor field, Schema schema, Object value, boolean followsConfluent) {
         return switch (field.getType()) {
             case INT32, SINT32, SFIXED32 -> ConnectValues.integer(schema.type(), (Integer) value);
             case UINT32, FIXED32 -> Integer.toUnsignedLong((Integer) value);
             case UINT64, FIXED64 -> readUnsigned((Long) value, followsConfluent);
+            case STRING -> {
+                mayHaveReplacedBytes |=
+                        !field.needsUtf8Check() && ((String) value).indexOf(ByteText.REPLACEMENT_CHARACTER) >= 0;
+                yield value;
+            }
             case BYTES -> {
                 byte[] bytes = ((ByteString) value).toByteArray();
                 yield followsConfluent ? ByteBuffer.wrap(bytes) : bytes;

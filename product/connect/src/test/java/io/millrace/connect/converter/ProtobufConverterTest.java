@@ -272,10 +272,44 @@ class ProtobufConverterTest extends ConverterContract {
         var reader = new ProtobufPayloadReader(
                 (ProtobufSchema) SchemaParser.parse(registry.withImports(source)),
                 false,
-                new AllowedLosses(false, false));
+                new AllowedLosses(false, false, true));
         var payload = new FramedBytes.Payload(List.of(0, 2), ByteBuffer.wrap(new byte[] {10, 1, 'x'}));
 
         assertThatThrownBy(() -> reader.read(payload)).hasMessageContaining("may be Outer.Deleted or Outer.Created");
+    }
+
+    @Test
+    void failsARegisteredNestedMessageOnlyIfItsBytesFitAnother() throws Exception {
+        int id = registry.register("nested", new SchemaSource(SchemaType.PROTOBUF, """
+                syntax = "proto3";
+                message Order {
+                  map<string, string> labels = 1;
+                  message Paid { int64 paid = 1; }
+                  message Refunded { int64 refunded = 1; int64 fee = 2; }
+                }
+                // Map entries take no index.
+                """), false);
+        byte[] both = FramedBytes.withPrefix(id, List.of(0, 1), new byte[] {8, 5});
+        byte[] withFee = FramedBytes.withPrefix(id, List.of(0, 1), new byte[] {8, 5, 16, 1});
+
+        assertThatThrownBy(() -> read(both))
+                .hasMessageContainingAll("may be Order.Refunded or Order.Paid", "allow.ambiguous.messages=true");
+        assertThat(((Struct) read(withFee).value()).get("fee")).isEqualTo(1L);
+        var allowed = converter(Map.of("allow.ambiguous.messages", "true")).toConnectData("t", both);
+        assertThat(((Struct) allowed.value()).get("refunded")).isEqualTo(5L);
+    }
+
+    @Test
+    void failsAStringOfProto2ThatIsNotUtf8() throws Exception {
+        byte[] record =
+                produced("syntax = 'proto2'; message Note { optional string text = 1; }", 0, "{\"text\": \"\ufffde\"}");
+        assertThat(((Struct) read(record).value()).get("text")).isEqualTo("\ufffde");
+
+        record[record.length - 1] = (byte) 0xe9;
+
+        assertThatThrownBy(() -> read(record))
+                .isInstanceOf(DataException.class)
+                .hasMessageContaining("not valid UTF-8");
     }
 
     @Test

@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -27,7 +26,7 @@ import org.slf4j.LoggerFactory;
 public final class AuditLogging {
     private static final int FILES = 10;
 
-    /** One request can change 10,000 topics. Lines that do not fit are lost, with a warning. */
+    /** One request can change 10,000 topics. */
     private static final int QUEUED_LINES_MAX = 16_384;
 
     private AuditLogging() {}
@@ -61,29 +60,8 @@ public final class AuditLogging {
     }
 
     private static AsyncAppender async(LoggerContext context, Path file, AuditSettings settings) {
-        var appender = new AsyncAppender() {
-            private final AtomicLong lost = new AtomicLong();
-
-            @Override
-            protected void append(ILoggingEvent event) {
-                if (getNumberOfElementsInQueue() == 0) {
-                    long lines = lost.getAndSet(0);
-                    if (lines > 0) {
-                        LoggerFactory.getLogger(AuditLogging.class).warn("{} has lost {} lines", file, lines);
-                    }
-                } else if (getRemainingCapacity() == 0 && lost.getAndIncrement() == 0) {
-                    LoggerFactory.getLogger(AuditLogging.class)
-                            .warn(
-                                    "{} loses lines, because its disk is too slow. Set audit.log.file to a file on another disk",
-                                    file);
-                }
-                super.append(event);
-            }
-        };
+        var appender = new AuditQueue(file, QUEUED_LINES_MAX);
         appender.setContext(context);
-        appender.setNeverBlock(true);
-        appender.setQueueSize(QUEUED_LINES_MAX);
-        appender.setDiscardingThreshold(0);
         appender.addAppender(new AppenderOnFirstEvent(context, () -> file(context, file, settings)));
         appender.start();
         return appender;

@@ -3,7 +3,10 @@ package io.millrace.server.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
+import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.util.LogbackMDCAdapter;
+import ch.qos.logback.core.AppenderBase;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.audit.AuditedAccess;
 import io.millrace.security.acl.Authorizer;
@@ -15,6 +18,9 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
@@ -71,5 +77,43 @@ class AuditLoggingTest {
             logger.setLevel(level);
             logger.setAdditive(isAdditive);
         }
+    }
+
+    @Test
+    void countsTheLinesThatASlowDiskLosesAtTheirPlace() {
+        var context = new LoggerContext();
+        context.setMDCAdapter(new LogbackMDCAdapter());
+        var disk = new Semaphore(0);
+        List<String> written = new CopyOnWriteArrayList<>();
+        var layout = new PatternLayout();
+        layout.setContext(context);
+        layout.setPattern("%msg");
+        layout.start();
+        var slow = new AppenderBase<ILoggingEvent>() {
+            @Override
+            protected void append(ILoggingEvent event) {
+                disk.acquireUninterruptibly();
+                written.add(layout.doLayout(event));
+            }
+        };
+        slow.start();
+        var queue = new AuditQueue(Path.of("audit.log"), 3);
+        queue.setContext(context);
+        queue.addAppender(slow);
+        queue.start();
+        var logger = context.getLogger(AuditLog.LOGGER);
+        logger.addAppender(queue);
+
+        logger.info("0");
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(disk::hasQueuedThreads);
+        IntStream.rangeClosed(1, 9).forEach(line -> logger.info("{}", line));
+        disk.release(100);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> written.size() == 4);
+        logger.info("10");
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> written.size() == 5);
+        context.stop();
+
+        assertThat(String.join(" ", written))
+                .matches("0 1 2 \\{\"time\":\"[^\"]+\",\"event\":\"lost\",\"lines\":7} 10");
     }
 }

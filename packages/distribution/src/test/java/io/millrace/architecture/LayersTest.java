@@ -190,7 +190,7 @@ class LayersTest {
                 "broker\\.api\\.share\\.GroupRedrive.*",
                 "metadata\\.move\\.(MovePlan|MoveRequest).*",
                 "broker\\.admin\\.(Move|CancelMoves|DescribeMoves)Operation.*",
-                "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals|AclPatterns))",
+                "security\\.(sasl\\.Passwords|acl\\.(SubjectAcls|Principals|AclPatterns|InvisibleCharacters))",
                 "broker\\.activity\\.(PartitionStates|ActivityRows\\$.*|ActivityQuery.*|ActivityReport|DamageRow|RackRow)",
                 "broker\\.lag\\.(StartPoint.*|LeaderLogs\\$Range|ConsumerLag\\$PartitionLag|LagTotal|GroupPosition|OffsetWriter.*)",
                 "broker\\.tiering\\.(TieredRow|TieredTotals)");

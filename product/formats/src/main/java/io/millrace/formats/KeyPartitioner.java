@@ -1,7 +1,5 @@
 package io.millrace.formats;
 
-import org.apache.kafka.clients.producer.Producer;
-import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /** The ways in which Kafka's clients find the partition of a key. */
@@ -15,18 +13,6 @@ public enum KeyPartitioner {
 
     private static final int FNV_OFFSET_BASIS = 0x811c9dc5;
     private static final int FNV_PRIME = 0x01000193;
-
-    /** Returns the record with the partition of its key, unless the producer or the user chooses that. May wait for the topic's metadata. */
-    public ProducerRecord<byte[], byte[]> place(
-            ProducerRecord<byte[], byte[]> next, Producer<byte[], byte[]> producer) {
-        if (this == MURMUR2 || next.key() == null || next.partition() != null) {
-            return next;
-        }
-        int partition =
-                partition(next.key(), producer.partitionsFor(next.topic()).size());
-        return new ProducerRecord<>(
-                next.topic(), partition, next.timestamp(), next.key(), next.value(), next.headers());
-    }
 
     public int partition(byte[] key, int partitionCount) {
         return (int) (hash(key) % partitionCount);

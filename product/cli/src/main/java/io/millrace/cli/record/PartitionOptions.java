@@ -69,7 +69,19 @@ final class PartitionOptions {
                             + " fit neither murmur2, crc32 nor fnv1a, so a key could end up in two"
                             + " partitions. Add --keep-partitions for the partition numbers of the originals, or --partitioner murmur2.");
         }
-        return Objects.requireNonNullElse(partitioner, KeyPartitioner.MURMUR2).place(next, producer);
+        return placeBy(Objects.requireNonNullElse(partitioner, KeyPartitioner.MURMUR2), next, producer);
+    }
+
+    /** Returns the record with the partition of its key, unless the producer or the user chooses that. May wait for the topic's metadata. */
+    static ProducerRecord<byte[], byte[]> placeBy(
+            KeyPartitioner chosen, ProducerRecord<byte[], byte[]> next, Producer<byte[], byte[]> producer) {
+        if (chosen == KeyPartitioner.MURMUR2 || next.key() == null || next.partition() != null) {
+            return next;
+        }
+        int partition = chosen.partition(
+                next.key(), producer.partitionsFor(next.topic()).size());
+        return new ProducerRecord<>(
+                next.topic(), partition, next.timestamp(), next.key(), next.value(), next.headers());
     }
 
     private void sample(List<PartitionInfo> partitions, ClientOptions client, PrintWriter err) {

@@ -1,7 +1,8 @@
-package io.millrace.formats;
+package io.millrace.cli.record;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.formats.KeyPartitioner;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
@@ -16,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class KeyPartitionerTest {
+class PartitionOptionsTest {
     private final MockProducer<byte[], byte[]> producer = new MockProducer<>(
             new Cluster(
                     "",
@@ -37,8 +38,12 @@ class KeyPartitionerTest {
     void choosesThePartitionOfOtherClients(String key, int crc32, int fnv1a) {
         var next = new ProducerRecord<>("t", key.getBytes(StandardCharsets.UTF_8), new byte[0]);
 
-        assertThat(KeyPartitioner.CRC32.place(next, producer).partition()).isEqualTo(crc32);
-        assertThat(KeyPartitioner.FNV1A.place(next, producer).partition()).isEqualTo(fnv1a);
+        assertThat(PartitionOptions.placeBy(KeyPartitioner.CRC32, next, producer)
+                        .partition())
+                .isEqualTo(crc32);
+        assertThat(PartitionOptions.placeBy(KeyPartitioner.FNV1A, next, producer)
+                        .partition())
+                .isEqualTo(fnv1a);
     }
 
     @Test
@@ -46,7 +51,9 @@ class KeyPartitionerTest {
         var chosen = new ProducerRecord<>("t", 5, new byte[1], new byte[0]);
         var withoutKey = new ProducerRecord<byte[], byte[]>("t", new byte[0]);
 
-        assertThat(KeyPartitioner.CRC32.place(chosen, producer)).isSameAs(chosen);
-        assertThat(KeyPartitioner.CRC32.place(withoutKey, producer)).isSameAs(withoutKey);
+        assertThat(PartitionOptions.placeBy(KeyPartitioner.CRC32, chosen, producer))
+                .isSameAs(chosen);
+        assertThat(PartitionOptions.placeBy(KeyPartitioner.CRC32, withoutKey, producer))
+                .isSameAs(withoutKey);
     }
 }

@@ -125,10 +125,32 @@ class SecretMaskTest {
             webhook.url   | https://h/services/T01/B02/x9Yz         | https://h/services/[hidden]/[hidden]/[hidden]
             http.url      | https://h/run?code=abc&user=ann         | https://h/run?code=[hidden]&user=ann
             http.url      | https://h/run?next=https://i/A1&n=1     | https://h/run?next=[hidden]&n=1
+            redis.uri     | redis://word@cache:6379                 | redis://[hidden]@cache:6379
+            nats.servers  | nats://one@a:4222,nats://two@b:4222     | nats://[hidden]@a:4222,nats://[hidden]@b:4222
+            http.url      | https://sk_4eC3:@h/v1                   | https://[hidden]:@h/v1
+            http.url      | https://t_4eC39HqLyjWDarjtT1zd:x@h/     | https://[hidden]:[hidden]@h/
+            stream.url    | wss://h/v3/4eC39                        | wss://h/v3/[hidden]
+            http.url      | https://h/x?4eC39HqLyjWDarjt            | https://h/x?[hidden]
+            http.url      | https://h/#4eC39HqLyjWDarjt             | https://h/#[hidden]
+            db.url        | ann:word@tcp(db:3306)/shop              | ann:[hidden]@tcp(db:3306)/shop
             """)
     void hidesWhatIsNotKnownToBeHarmless(String key, String value, String shown) {
         assertThat(mask(Map.of()).hide(key, value)).isEqualTo(shown);
         assertThat(mask(Map.of()).standsFor(key, shown, value)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            lake.uri  | abfss://container@account/tables
+            db.url    | x://debezium_replication_user:${env:A}@db
+            db.url    | jdbc:sqlserver://db;user=ann@corp
+            db.url    | ann:${env:A}@db
+            redis.uri | redis://${env:A}@cache
+            db.hosts  | a:1,b:2
+            principal | User:ann@REALM
+            """)
+    void showsAnAddressWithoutASecret(String key, String value) {
+        assertThat(mask(Map.of()).hide(key, value)).isEqualTo(value);
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.types.Password;
+import org.jspecify.annotations.Nullable;
 
 /** Lists the settings of connectors, and the parts of their URLs, that are known to hold no secret. All others are hidden. Pure. */
 public final class HarmlessSettings {
@@ -45,8 +46,19 @@ public final class HarmlessSettings {
     private static final Pattern WORD_END = Pattern.compile("[._-]|(?<=[a-z])(?=[A-Z])");
     private static final Pattern URL_START = Pattern.compile("(?i)\\s*(?:jdbc:|[a-z][\\w+.-]*://)");
     private static final Pattern PARAMETER = Pattern.compile("[?&;]([^=?&;]++)=([^&;]++)");
-    private static final Pattern HTTP_PATH = Pattern.compile("(?i)https?://[^/?#\\s,]++(/[^?&;#\\s,]*+)");
+    private static final Pattern HTTP_PATH = Pattern.compile("(?i)(?:http|ws)s?://[^/?#\\s,]++(/[^?&;#\\s,]*+)");
     private static final Pattern SEGMENT = Pattern.compile("[^/]++");
+
+    /** A token as the whole query or fragment. */
+    private static final Pattern BARE_TOKEN = Pattern.compile("[?&#]([\\w-]{16,}+)(?![^&#,])");
+
+    /** Azure's storage has the name of a container in the place of the user. */
+    private static final Pattern LOGIN = Pattern.compile(
+            "(?i)(?:^|,)\\s*+(?!abfss?:|wasbs?:)[\\w+.:-]++//(?<user>[^/?#;:@,\\s]++)(?::(?<password>[^/?;@\\s]*+))?@");
+
+    private static final int TOKEN_CHARS_MIN = 20;
+    private static final Pattern ADDRESS_KEY = Pattern.compile("(?i).*(?:url|uri|host|server|endpoint|node)s?");
+    private static final Pattern LOGIN_WITHOUT_SCHEME = Pattern.compile("\\s*+[^/:@\\s]*+:(?!//)(\\S+)@");
 
     /** A word or a version. The token of a webhook has digits or capitals, or is longer. */
     private static final Pattern PLAIN_SEGMENT =
@@ -69,7 +81,7 @@ public final class HarmlessSettings {
     /** Returns the parts of a value that are not known to be harmless. */
     public static List<SecretText.Span> unknownParts(String key, String value) {
         return contains(key, value) && !value.contains("PRIVATE KEY-----")
-                ? unknownPartsOfUrl(value)
+                ? unknownPartsOfAddress(key, value)
                 : List.of(new SecretText.Span(0, value.length()));
     }
 
@@ -88,16 +100,42 @@ public final class HarmlessSettings {
         return value.matches("(?i)|true|false|-?\\d{1,3}");
     }
 
-    /** The segments of an HTTP path and the values of parameters that are not known to be harmless. None if the value is no URL. */
-    private static List<SecretText.Span> unknownPartsOfUrl(String value) {
+    /** The parts of a URL that are not known to be harmless, or the password in {@code user:password@host}. None in other values. */
+    private static List<SecretText.Span> unknownPartsOfAddress(String key, String value) {
         List<SecretText.Span> parts = new ArrayList<>();
-        if (!URL_START.matcher(value).lookingAt()) {
-            return parts;
+        if (URL_START.matcher(value).lookingAt()) {
+            if (value.length() > URL_CHARS_MAX) {
+                return List.of(new SecretText.Span(0, value.length()));
+            }
+            parts.addAll(unknownPartsOfUrl(SecretText.blank(value)));
+        } else if (ADDRESS_KEY.matcher(key).matches()) {
+            Matcher login = LOGIN_WITHOUT_SCHEME.matcher(SecretText.blank(value));
+            if (login.lookingAt()) {
+                parts.add(new SecretText.Span(login.start(1), login.end(1)));
+            }
         }
-        if (value.length() > URL_CHARS_MAX) {
-            return List.of(new SecretText.Span(0, value.length()));
-        }
-        String blanked = SecretText.blank(value);
+        parts.removeIf(part -> part.in(value).contains(Password.HIDDEN) || SecretText.hasReference(part.in(value)));
+        return parts;
+    }
+
+    /** Redis and NATS take a login without a colon as the secret. Many APIs take a token as the user, with no password or a fixed one. */
+    private static boolean mayBeToken(String user, @Nullable String password) {
+        return password == null
+                || password.isEmpty()
+                || (user.length() >= TOKEN_CHARS_MIN
+                        && !PLAIN_SEGMENT.matcher(user).matches());
+    }
+
+    private static List<SecretText.Span> unknownPartsOfUrl(String blanked) {
+        List<SecretText.Span> parts = new ArrayList<>();
+        LOGIN.matcher(blanked)
+                .results()
+                .filter(login -> mayBeToken(login.group("user"), login.group("password")))
+                .forEach(login -> parts.add(new SecretText.Span(login.start("user"), login.end("user"))));
+        BARE_TOKEN
+                .matcher(blanked)
+                .results()
+                .forEach(found -> parts.add(new SecretText.Span(found.start(1), found.end(1))));
         for (MatchResult path : HTTP_PATH.matcher(blanked).results().toList()) {
             Matcher segments = SEGMENT.matcher(blanked).region(path.start(1), path.end(1));
             segments.results()
@@ -114,7 +152,6 @@ public final class HarmlessSettings {
         List<SecretText.Span> all = List.copyOf(parts);
         parts.removeIf(
                 part -> all.stream().anyMatch(outer -> outer.start() < part.start() && part.start() < outer.end()));
-        parts.removeIf(part -> part.in(value).contains(Password.HIDDEN) || SecretText.hasReference(part.in(value)));
         return parts;
     }
 }

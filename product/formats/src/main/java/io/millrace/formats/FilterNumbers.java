@@ -46,12 +46,14 @@ final class FilterNumbers {
     }
 
     /**
-     * Two integers give an integer, as in CEL.
+     * Two integers give an integer, unless their division has a remainder. CEL drops it, but JSON has the price 10.00 as 10.
      *
      * @throws ArithmeticException after an overflow or a division by zero
      */
     static Number calculate(String operator, Number left, Number right) {
-        if (left instanceof Long first && right instanceof Long second) {
+        if (left instanceof Long first
+                && right instanceof Long second
+                && (!operator.equals("/") || first % second == 0)) {
             return switch (operator) {
                 case "+" -> Math.addExact(first, second);
                 case "-" -> Math.subtractExact(first, second);

@@ -36,6 +36,7 @@ final class FilterOperators {
     private static final String BINARY = "@binary";
 
     private static final String ROUNDED = "@rounded";
+    private static final String WHOLE = "@whole";
 
     static final List<CelFunctionDecl> DECLARATIONS = List.of(
             CelFunctionDecl.newFunctionDeclaration(
@@ -43,18 +44,22 @@ final class FilterOperators {
                     CelOverloadDecl.newGlobalOverload(
                             BINARY, SimpleType.DYN, SimpleType.STRING, SimpleType.DYN, SimpleType.DYN)),
             CelFunctionDecl.newFunctionDeclaration(
-                    ROUNDED, CelOverloadDecl.newGlobalOverload(ROUNDED, SimpleType.DYN, SimpleType.DYN)));
+                    ROUNDED, CelOverloadDecl.newGlobalOverload(ROUNDED, SimpleType.DYN, SimpleType.DYN)),
+            CelFunctionDecl.newFunctionDeclaration(
+                    WHOLE, CelOverloadDecl.newGlobalOverload(WHOLE, SimpleType.DYN, SimpleType.DYN)));
     static final List<CelFunctionBinding> BINDINGS = List.of(
             CelFunctionBinding.from(
                     BINARY,
                     List.<Class<?>>of(String.class, Object.class, Object.class),
                     arguments -> apply((String) arguments[0], arguments[1], arguments[2])),
             CelFunctionBinding.from(
-                    ROUNDED, Object.class, value -> value instanceof BigDecimal exact ? exact.doubleValue() : value));
+                    ROUNDED, Object.class, value -> value instanceof BigDecimal exact ? exact.doubleValue() : value),
+            CelFunctionBinding.from(WHOLE, Object.class, FilterOperators::whole));
 
     private static final Set<String> COMPARISONS = Set.of("_==_", "_!=_", "_<_", "_<=_", "_>_", "_>=_", "@in");
     private static final Set<String> ARITHMETIC = Set.of("_+_", "_-_", "_*_", "_/_");
     private static final Set<String> CONVERSIONS = Set.of("double", "int", "uint", "type");
+    private static final Set<String> TAKING_INTEGERS = Set.of("timestamp", "_[_]");
     private static final Set<CelType> NUMERIC = Set.of(SimpleType.DYN, SimpleType.INT, SimpleType.DOUBLE);
     private static final int SHOWN_CHARACTERS_MAX = 40;
 
@@ -89,8 +94,24 @@ final class FilterOperators {
                                 0,
                                 CelMutableExpr.ofCall(++lastId, CelMutableCall.create(ROUNDED, arguments.getFirst())));
             }
+            for (int i = 0; i < arguments.size() && TAKING_INTEGERS.contains(function); i++) {
+                if (checked.getType(arguments.get(i).id())
+                        .filter(SimpleType.INT::equals)
+                        .isPresent()) {
+                    node.call()
+                            .setArg(i, CelMutableExpr.ofCall(++lastId, CelMutableCall.create(WHOLE, arguments.get(i))));
+                }
+            }
         }
         return tree.toParsedAst();
+    }
+
+    /** Drops the fraction of a quotient that CEL has taken for an integer, as in {@code timestamp(value.ms / 1000)}. */
+    private static Object whole(Object value) {
+        return (value instanceof Double || value instanceof BigDecimal)
+                        && Math.abs(((Number) value).doubleValue()) < Long.MAX_VALUE
+                ? (Object) ((Number) value).longValue()
+                : value;
     }
 
     private static Object apply(String operator, Object left, Object right) {
@@ -139,7 +160,7 @@ final class FilterOperators {
             return false;
         }
         int order = switch (left) {
-            case String text when right instanceof String other -> text.compareTo(other);
+            case String text when right instanceof String other -> compareTexts(text, other);
             case Boolean flag when right instanceof Boolean other -> flag.compareTo(other);
             case Instant time when right instanceof Instant other -> time.compareTo(other);
             case Duration length when right instanceof Duration other -> length.compareTo(other);
@@ -161,6 +182,21 @@ final class FilterOperators {
             case ">" -> order > 0;
             default -> order >= 0;
         };
+    }
+
+    /** Letter by letter, 9.50 would be above 120.00, and 10:00:00.5Z before 10:00:00Z. */
+    private static int compareTexts(String left, String right) {
+        Number first = FilterNumbers.from(left);
+        Number second = first == null ? null : FilterNumbers.from(right);
+        if (first != null && second != null) {
+            return FilterNumbers.compare(first, second);
+        }
+        Instant firstTime = FilterTimes.withZone(left);
+        Instant secondTime = firstTime == null ? null : FilterTimes.withZone(right);
+        if (firstTime != null && secondTime != null) {
+            return firstTime.compareTo(secondTime);
+        }
+        return left.compareTo(right);
     }
 
     private static Object calculate(String operator, Object left, Object right) {

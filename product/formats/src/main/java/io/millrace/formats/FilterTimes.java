@@ -20,6 +20,8 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets a filter compare a field with a timestamp, as in {@code value.created > now - duration("1h")}. Decoded dates and times are ISO text,
@@ -34,6 +36,7 @@ final class FilterTimes {
     static final CelFunctionBinding BINDING = CelFunctionBinding.from(FUNCTION, Object.class, FilterTimes::time);
 
     private static final Set<String> OPERATORS = Set.of("_==_", "_!=_", "_<_", "_<=_", "_>_", "_>=_", "_-_");
+    private static final Pattern WITH_ZONE = Pattern.compile("\\d{4}-\\d\\d-\\d\\dT[\\d:.]{5,18}(Z|[+-][\\d:]{2,5})");
     private static final int DATE_LENGTH = "2026-01-31".length();
 
     private FilterTimes() {}
@@ -69,6 +72,11 @@ final class FilterTimes {
 
     private static boolean hasType(CelMutableExpr node, CelType type, CelAbstractSyntaxTree checked) {
         return checked.getType(node.id()).filter(type::equals).isPresent();
+    }
+
+    /** Returns null unless the text is a time with a zone. */
+    static @Nullable Instant withZone(String text) {
+        return WITH_ZONE.matcher(text).matches() && time(text) instanceof Instant time ? time : null;
     }
 
     /** Anything but the text of a date or time stays as it is. */

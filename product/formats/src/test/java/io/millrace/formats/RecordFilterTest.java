@@ -56,7 +56,19 @@ class RecordFilterTest {
         value.a > 100; {"a":"9.50"}; false
         value.a == 4711 && value.a in [1, 4711]; {"a":"4711"}; true
         value.a == 4711; {"a":"none"}; false
-        value.a > '100'; {"a":"9"}; true
+        value.a > '100'; {"a":"9"}; false
+        value.a > value.b; {"a":"120.00","b":"9.50"}; true
+        string(value.a) > '100'; {"a":"9"}; true
+        value.a > '100' && value.a != '9'; {"a":"9a"}; true
+        value.a == '7'; {"a":"007"}; false
+        value.a > '2026-01-31T10:00:00Z'; {"a":"2026-01-31T10:00:00.123Z"}; true
+        value.a > '2026-01-31T10:00:00Z'; {"a":"2026-01-31T11:00:00+02:00"}; false
+        value.a >= '2026-01-31'; {"a":"2026-01-31T00:30:00+02:00"}; true
+        value.a / 4 > 2.4; {"a":10}; true
+        value.a / value.b > 0.3; {"a":1,"b":3}; true
+        int(value.a / 4) == 2 && value.a / 5 % 2 == 0; {"a":10}; true
+        timestamp(value.a / 1000) == timestamp('2026-01-01T00:00:00Z'); {"a":1767225600123}; true
+        value.a[size(value.a) / 2] == 'y'; {"a":["x","y","z"]}; true
         value.a * 2 > 18; {"a":9.5}; true
         value.a + value.b == 0.3; {"a":0.1,"b":0.2}; true
         value.a + value.b == 'xy'; {"a":"x","b":"y"}; true

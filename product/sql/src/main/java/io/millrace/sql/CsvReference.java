@@ -19,6 +19,8 @@ import java.util.stream.Stream;
  * @param options those of {@code read_csv}, by their names in lower case
  */
 public record CsvReference(Query query, String view, List<String> patterns, Map<String, JsonNode> options) {
+    static final String VIEW_PREFIX = "the CSV file ";
+
     private static final Pattern FILE = Pattern.compile("(?i).*\\.[ct]sv(\\.(gz|zst))?");
 
     /** The parts of a query that can compute with a column without naming it. */
@@ -30,7 +32,7 @@ public record CsvReference(Query query, String view, List<String> patterns, Map<
         JsonNode tree = query.tree().deepCopy();
         int count = 0;
         for (ObjectNode file : FileTables.find(tree, query.topics()).toList()) {
-            CsvReference reference = of(engine, query, file, "the CSV file " + count);
+            CsvReference reference = of(engine, query, file, VIEW_PREFIX + count);
             if (!reference.patterns().isEmpty()) {
                 count++;
                 references.accept(reference);
@@ -86,6 +88,13 @@ public record CsvReference(Query query, String view, List<String> patterns, Map<
     /** DuckDB also takes an identifier as text. */
     private static JsonNode evaluate(Engine engine, JsonNode argument) {
         return argument.has("column_names") ? argument.at("/column_names/0") : FileTables.evaluate(engine, argument);
+    }
+
+    /** Returns true if the query has a function that would round decimals, and no sum that needs them. */
+    public boolean prefersDoubles() {
+        return !query.hasSum()
+                && query.tree().findValuesAsText("function_name").stream()
+                        .anyMatch(ImplicitConversions.INTERPOLATING.asMatchPredicate());
     }
 
     /** Returns true if the query has the name of this column. */

@@ -28,7 +28,7 @@ final class ImplicitConversions {
     private static final Pattern CONVERTING = Pattern.compile("COMPARE_(?!LESS|GREATER).*|JOIN|CASE_EXPR|nullif");
 
     /** These round a result that lies between two decimals to their scale. */
-    private static final Pattern INTERPOLATING = Pattern.compile("median|quantile_cont|mad");
+    static final Pattern INTERPOLATING = Pattern.compile("median|(quantile|percentile)_cont|mad");
 
     private static final Pattern FROM_EPOCH = Pattern.compile("epoch_ms|make_timestamp(_ms|_ns)?");
 
@@ -42,6 +42,7 @@ final class ImplicitConversions {
     private final Engine engine;
     private final boolean mayRoundText;
     private final boolean mayLoseZone;
+    private final boolean readsFiles;
     private final boolean hasQuotedFraction;
     private final Supplier<String> withoutFiles;
     private final Supplier<JsonNode> tree;
@@ -51,6 +52,7 @@ final class ImplicitConversions {
 
     ImplicitConversions(Engine engine, Query query) {
         this.engine = engine;
+        this.readsFiles = query.readsFiles();
         this.withoutFiles = Suppliers.memoize(() -> FileTables.replaceWithEmptyTables(engine, query));
         this.tree = Suppliers.memoize(
                 () -> Query.readTree(engine, "json_serialize_sql(" + SqlText.literal(withoutFiles.get()) + ')'));
@@ -77,7 +79,10 @@ final class ImplicitConversions {
      */
     Optional<List<ConvertedText>> check(List<TopicTable> tables) {
         List<String> views = tables.stream().map(TopicTable::viewText).toList();
-        if (!mayRoundText && !mayLoseZone && views.stream().noneMatch(view -> view.contains("DECIMAL("))) {
+        if (!mayRoundText
+                && !mayLoseZone
+                && !readsFiles
+                && views.stream().noneMatch(view -> view.contains("DECIMAL("))) {
             return Optional.of(List.of());
         }
         if (textsByViews.size() > REMEMBERED_MAX) {

@@ -97,6 +97,17 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
                 || tree.findValuesAsText("function_name").contains("typeof");
     }
 
+    /** The query needs decimals, because a sum of DOUBLE has rounding errors. */
+    boolean hasSum() {
+        return tree.findValuesAsText("function_name").stream().anyMatch(name -> name.endsWith("sum"));
+    }
+
+    boolean readsFiles() {
+        return FileTables.find(tree, topics()).findAny().isPresent()
+                || tree.findValuesAsText("table_name").stream()
+                        .anyMatch(name -> name.startsWith(CsvReference.VIEW_PREFIX));
+    }
+
     /** The query names a topic or a common table more than once. */
     boolean repeatsTable() {
         List<String> names = tree.findValuesAsText("table_name");

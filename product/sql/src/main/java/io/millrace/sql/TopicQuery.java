@@ -131,8 +131,7 @@ public final class TopicQuery {
 
     /** DuckDB rounds or overflows in some expressions with decimals, and not with DOUBLE. A query with a sum keeps the decimals, and its failure. */
     private void avoidDecimals(QueryException failure) {
-        boolean hasSum = query.tree().findValuesAsText("function_name").stream().anyMatch(name -> name.endsWith("sum"));
-        if (!hasSum && !isOutdated() && failure.concernsDecimal()) {
+        if (!query.hasSum() && !isOutdated() && failure.concernsDecimal()) {
             tables.forEach(TopicTable::useDoubles);
         }
     }

@@ -14,8 +14,9 @@ public record CsvNumber(
         @Nullable BigDecimal withPoint, @Nullable BigDecimal withComma, boolean isAmbiguous) {
     private static final CsvNumber NONE = new CsvNumber(null, null, false);
     private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
-    private static final CharMatcher UNIT =
-            CharMatcher.forPredicate(c -> c == '%' || Character.getType(c) == Character.CURRENCY_SYMBOL);
+    private static final CharMatcher UNIT = CharMatcher.forPredicate(
+                    c -> c == '%' || Character.getType(c) == Character.CURRENCY_SYMBOL)
+            .precomputed();
 
     /** Rules out most text without the cost of a pattern. */
     private static final CharMatcher NUMERIC = DIGIT.or(CharMatcher.anyOf("+-.,eE()' "))
@@ -41,10 +42,28 @@ public record CsvNumber(
             var integer = new BigDecimal(text);
             return new CsvNumber(integer, integer, false);
         }
+        int minus = text.indexOf('-', 1);
+        if (minus > 0 && minus < text.length() - 1 && DIGIT.matches(text.charAt(minus - 1))) {
+            return NONE; // a date
+        }
+        if (isPlainFraction(text)) {
+            return new CsvNumber(new BigDecimal(text), null, false);
+        }
         String signed = ACCOUNTING.matcher(ascii(text)).replaceFirst("-$1$2");
         String swapped = signed.replace(',', '\0').replace('.', ',').replace('\0', '.');
         return new CsvNumber(
                 parse(signed), parse(swapped), AMBIGUOUS.matcher(signed).matches());
+    }
+
+    /** Recognizes the most common fractions without the cost of a pattern. Three decimal places could be a group of thousands. */
+    private static boolean isPlainFraction(String text) {
+        int point = DIGIT.negate().indexIn(text, text.charAt(0) == '-' ? 1 : 0);
+        int places = text.length() - point - 1;
+        return point >= 0
+                && text.charAt(point) == '.'
+                && places > 0
+                && places != 3
+                && DIGIT.negate().indexIn(text, point + 1) < 0;
     }
 
     /** Removes signs of currencies and of percent. */

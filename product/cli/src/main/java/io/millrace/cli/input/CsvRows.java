@@ -47,7 +47,7 @@ final class CsvRows {
         try {
             while (rows.hasNext()) {
                 List<String> row = rows.next();
-                if (!row.stream().allMatch(String::isBlank)) {
+                if (!row.getFirst().isBlank() || !row.stream().allMatch(String::isBlank)) {
                     return row;
                 }
             }

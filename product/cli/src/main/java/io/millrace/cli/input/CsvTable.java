@@ -140,7 +140,9 @@ public final class CsvTable {
      */
     public @Nullable List<String> next() throws IOException {
         for (List<String> row = read(); row != null; row = read()) {
-            if (names.size() > 1 && row.stream().allMatch(RULE.asMatchPredicate())) {
+            if (names.size() > 1
+                    && RULE.matcher(row.getFirst()).matches()
+                    && row.stream().allMatch(RULE.asMatchPredicate())) {
                 continue;
             }
             checkShape(row);
@@ -173,7 +175,8 @@ public final class CsvTable {
     /** A row may end early. One without any separator is rather a footer, or has another separator. */
     private void checkShape(List<String> row) {
         int columns = names.size();
-        if (row.size() < Math.min(2, columns) || !row.stream().skip(columns).allMatch(String::isBlank)) {
+        if (row.size() < Math.min(2, columns)
+                || (row.size() > columns && !row.stream().skip(columns).allMatch(String::isBlank))) {
             String mark = CsvLayout.name(separator);
             String advice = row.size() < columns
                     ? "If it is a row, end it with the separator " + mark

@@ -1,5 +1,6 @@
 package io.millrace.cli.input;
 
+import com.google.common.base.CharMatcher;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,8 +9,18 @@ import java.util.regex.Pattern;
 /** Recognizes rows of totals by adding up the rows above them. A label alone is not enough, because "Total" is also a name. */
 final class CsvTotals {
     private static final Pattern LABEL = Pattern.compile(
-            "(?iu)((grand|sub)[- ]?)?(totals?|sum)( .{1,40})?:?|.{1,40} totals?:?"
+            "(?iu)((grand|sub)[- ]?)?(totals?|sum):?"
                     + "|(gesamt|zwischen)?summe:?|gesamt:?|ergebnis|totaal:?|totale:?|totalt:?|somme:?|suma:?|summa:?|合計|合计|итого:?");
+
+    /** Such as "Total North", but also "Total Recall". */
+    private static final Pattern LABEL_WITH_NAME =
+            Pattern.compile("(?iu)((grand|sub)[- ]?)?(totals?|sum) .{1,40}:?|.{1,40} totals?:?");
+
+    /** Rules out ids and dates without the cost of a pattern. */
+    private static final CharMatcher LETTER = CharMatcher.forPredicate(Character::isLetter);
+
+    /** A smaller number often equals the sum of its column by chance. */
+    private static final double TELLING_SUM_MIN = 100;
 
     /** A total is rounded to its own digits, and so is each cell that it sums. */
     private static final double TOLERANCE = 1e-3;
@@ -38,27 +49,46 @@ final class CsvTotals {
                             || isNear(columns.get(index)[1], approximate(number, ',')));
         }
 
-        boolean areIn(List<String> row) {
+        /** Returns true if all numbers of the row are sums, or one that is not below the minimum. */
+        boolean areIn(List<String> row, double minimum) {
+            int numbers = 0;
+            int sums = 0;
             for (int i = 0; i < row.size(); i++) {
+                CsvNumber number = amount(row.get(i));
+                double size = Math.abs(approximate(number, number.withPoint() == null ? ',' : '.'));
                 if (has(i, row.get(i))) {
-                    return true;
+                    if (size >= minimum) {
+                        return true;
+                    }
+                    sums++;
                 }
+                numbers += size > 0 ? 1 : 0;
             }
-            return false;
+            return sums > 0 && sums == numbers;
         }
     }
 
     /** Returns true for a row that has a label such as "Total", no other text, and a sum of all rows or of those since the last total. */
     boolean isLabelledTotal(List<String> row) {
-        String first = row.stream().filter(cell -> !cell.isBlank()).findFirst().orElse("");
-        if (!LABEL.matcher(first.strip()).matches()
+        String first = row.stream()
+                .filter(cell -> !cell.isBlank())
+                .findFirst()
+                .orElse("")
+                .strip();
+        if (!LETTER.matchesAnyOf(first)) {
+            return false;
+        }
+        boolean isLabel = LABEL.matcher(first).matches();
+        if (!(isLabel || LABEL_WITH_NAME.matcher(first).matches())
                 || row.stream()
                                 .filter(cell -> !cell.isBlank() && !amount(cell).isValid())
                                 .count()
                         > 1) {
             return false;
         }
-        boolean isTotal = (all.rows > 1 && all.areIn(row)) || (section.rows > 0 && all.rows > 1 && section.areIn(row));
+        double minimum = isLabel ? 0 : TELLING_SUM_MIN;
+        boolean isTotal =
+                all.rows > 1 && (all.areIn(row, minimum) || (section.rows > 0 && section.areIn(row, minimum)));
         if (isTotal) {
             section = new Sums();
         }

@@ -29,6 +29,15 @@ final class CsvColumn {
     private static final int DECIMAL_DIGITS_MAX = 38;
     private static final int DECIMAL_SCALE_MAX = 9;
 
+    /** Holds every BIGINT, and leaves DuckDB room to combine decimals of different scales without rounding. */
+    private static final int DECIMAL_WHOLE_DIGITS = 19;
+
+    private static final int DOUBLE_DIGITS = 15;
+
+    /** Times that DuckDB reads as they are, on days that every month has. They skip the slow parser of all other notations. */
+    private static final Pattern PLAIN_TIME = Pattern.compile(
+            "[1-9]\\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\\d|2[0-8])(?:[T ](?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(?:\\.\\d{1,6})?Z?)?");
+
     /** Postal codes and telephone numbers. */
     private static final Pattern CODE = Pattern.compile("0\\d+|\\+\\d{8,}|\\+\\d{1,3}( \\d{3}){3,}");
 
@@ -84,6 +93,7 @@ final class CsvColumn {
 
     private final String name;
     private final TimeValues times;
+    private final boolean prefersDouble;
     private final Map<Kind, Example> firsts = new EnumMap<>(Kind.class);
     private final Multiset<Kind> counts = EnumMultiset.create(Kind.class);
     private @Nullable Example first;
@@ -97,8 +107,12 @@ final class CsvColumn {
     private final int[] scales = new int[2];
     private boolean hasExponent;
 
-    /** @param times is shared by the columns of a table, so that one can show the order of day and month for all */
-    CsvColumn(String name, TimeValues times) {
+    /**
+     * @param times is shared by the columns of a table, so that one can show the order of day and month for all
+     * @param prefersDouble fractions are DOUBLE if that keeps their digits
+     */
+    CsvColumn(String name, TimeValues times, boolean prefersDouble) {
+        this.prefersDouble = prefersDouble;
         this.name = name;
         this.times = times;
     }
@@ -121,6 +135,9 @@ final class CsvColumn {
         CsvNumber number = CsvNumber.of(text);
         if (number.isValid()) {
             return CODE.matcher(text).matches() ? Kind.CODE : kind(number, text);
+        }
+        if (PLAIN_TIME.matcher(text).matches()) {
+            return text.endsWith("Z") ? Kind.WITH_OFFSET : kindOfLocalTime(text);
         }
         if (text.equalsIgnoreCase("true") || text.equalsIgnoreCase("false")) {
             return Kind.BOOLEAN;
@@ -172,9 +189,10 @@ final class CsvColumn {
         } catch (DateTimeException | ArithmeticException noTime) {
             return Kind.TEXT;
         }
-        if (OFFSET.matcher(text).find()) {
-            return Kind.WITH_OFFSET;
-        }
+        return OFFSET.matcher(text).find() ? Kind.WITH_OFFSET : kindOfLocalTime(text);
+    }
+
+    private static Kind kindOfLocalTime(String text) {
         return text.indexOf(':') < 0 ? Kind.DATE : Kind.TIMESTAMP;
     }
 
@@ -240,8 +258,13 @@ final class CsvColumn {
         String type;
         if (hasExponent || count(Kind.NOT_FINITE) > 0 || scale > DECIMAL_SCALE_MAX || digits > DECIMAL_DIGITS_MAX) {
             type = "DOUBLE";
+        } else if (scale == 0 && digits < DECIMAL_WHOLE_DIGITS) {
+            type = "BIGINT";
+        } else if (prefersDouble && digits <= DOUBLE_DIGITS) {
+            type = "DOUBLE";
         } else {
-            type = scale == 0 && digits < 19 ? "BIGINT" : "DECIMAL(" + DECIMAL_DIGITS_MAX + ',' + scale + ')';
+            int width = digits - scale <= DECIMAL_WHOLE_DIGITS ? DECIMAL_WHOLE_DIGITS + scale : DECIMAL_DIGITS_MAX;
+            type = "DECIMAL(" + width + ',' + scale + ')';
         }
         return new Reading(
                 type,
@@ -268,7 +291,7 @@ final class CsvColumn {
                 count(Kind.WITH_OFFSET) > 0 ? "TIMESTAMPTZ" : type,
                 cell -> {
                     try {
-                        return time(cell.strip());
+                        return PLAIN_TIME.matcher(cell).matches() ? cell : time(cell.strip());
                     } catch (AmbiguousValueException e) {
                         throw new DateTimeException(
                                 "'" + cell + "' has another order of day and month than other dates", e);

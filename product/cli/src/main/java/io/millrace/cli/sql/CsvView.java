@@ -235,7 +235,7 @@ final class CsvView {
         /** The columns of several files are matched by their names. */
         private int indexOf(String name) {
             return indexes.computeIfAbsent(name, _ -> {
-                columns.add(new CsvColumn(name, times));
+                columns.add(new CsvColumn(name, times, reference.prefersDoubles()));
                 return columns.size() - 1;
             });
         }

@@ -3,8 +3,10 @@ package io.millrace.cli.sql;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.formats.RecordDecoding;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
+import io.millrace.sql.TopicQuery;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -53,6 +55,14 @@ class CsvQueryTest {
             1,2~3,4 => SELECT sum(b) FROM read_csv($, header = false, names = ['a', 'b']) => [6]
             1,2~3,4 => SELECT sum(b) FROM read_csv($, columns = {a: 'INT', b: 'INT'}, auto_detect = false) => [6]
             ,n~0,5 => SELECT x, y FROM $ p(x, y) => [0, 5]
+            p,r~9.50,0.075~,0.125 => SELECT min(coalesce(p, r)), max(greatest(p, 9.504)) FROM $ => [0.125, 9.504]
+            p,r~9.50,0.075 => SELECT min(p) FROM (SELECT p FROM $ UNION ALL SELECT r FROM $) => [0.075]
+            id,p~a,9.5~b,120.25 => SELECT median(p), percentile_cont(0.5) WITHIN GROUP (ORDER BY p) FROM $ => [64.875, 64.875]
+            id,n~a,-.5~b,-12.25~c,1.5-~d,1e-2 => SELECT sum(n) FROM $ => [-14.24]
+            day~2026-02-28~2026-01-31 => SELECT max(day) - min(day) FROM $ => [28]
+            t~2026-01-28 23:59:59.5~2026-01-29T00:00:00~2026-01-28 => SELECT epoch(max(t) - min(t)), typeof(max(t)) FROM $ => [86400.0, TIMESTAMP]
+            film,year,prizes~Alien,1979,1~Heat,1995,0~Total Recall,1990,1 => SELECT count(*) FROM $ => [3]
+            area,year,n~a,2026,100~b,2026,50~Total North,2026,150~c,,1~d,,2~South total,,3 => SELECT sum(n) FROM $ => [153]
             id,n => SELECT count(*) FROM $ => [0]
             """)
     void readsFilesAsPeopleSaveThem(String text, String sql, String row) throws IOException {
@@ -74,6 +84,28 @@ class CsvQueryTest {
             """)
     void refusesWhatHasNoClearMeaning(String text, String sql, String cause, String advice) {
         assertThatThrownBy(() -> load(text, sql)).hasMessageContainingAll(cause, advice);
+    }
+
+    @Test
+    void refusesToRoundTheDecimalsOfFiles() throws IOException {
+        Path parquet = directory.resolve("prices.parquet");
+        engine.execute("COPY (SELECT unnest([9.50, 120.25]) AS p) TO '" + parquet + "'");
+        for (String sql : List.of("SELECT sum(p), median(p) FROM $", "SELECT median(p) FROM '" + parquet + "'")) {
+            assertThatThrownBy(() -> check(load("id,p~a,9.5~b,120.25", sql)))
+                    .hasMessageContaining("median would round");
+        }
+        for (String sql : List.of("SUMMARIZE $", "DESCRIBE $", "SELECT median(p) FROM $", "FROM '" + parquet + "'")) {
+            check(load("id,p~a,9.5~b,120.25", sql));
+        }
+    }
+
+    private void check(CsvQuery files) {
+        new TopicQuery(engine, files.query(), RecordDecoding.WITHOUT_REGISTRY, false)
+                .run(
+                        _ -> {
+                            throw new AssertionError("The query has no topic");
+                        },
+                        () -> rows(files));
     }
 
     @Test

@@ -35,6 +35,9 @@ public final class LogWriter {
     /** With less than this behind the last producer snapshot, a stop writes none: the next start reads the batches instead. */
     private static final int MIN_FINAL_SNAPSHOT_BYTES = 256 * 1024;
 
+    /** A smaller segment goes on after a partial purge. Some clients purge all the time, and fetches from older segments do not wait. */
+    private static final int PARTLY_PURGED_BYTES_MIN = 32 << 20;
+
     private static final long REPAIR_PAUSE_MS = 10_000;
 
     private final long openedMs;
@@ -285,7 +288,7 @@ public final class LogWriter {
     }
 
     /**
-     * Moves the log's start, and deletes the segments before it. Ends the active segment if the start lies in it.
+     * Moves the log's start, and deletes the segments before it. A purge can end the active segment.
      *
      * @param deletableEnd the log's end if retention found that everything before it can be deleted, which needs a new segment;
      *     else -1
@@ -310,9 +313,11 @@ public final class LogWriter {
         directory.maintenance().put(new MaintenanceTask.AdvanceStart(state, deleted, done));
     }
 
-    /** Whether the active segment has deleted records, and can end. Their bytes would otherwise stay until the segment is full. */
+    /** Whether a purge ends the active segment. The bytes of its deleted records would otherwise stay until it is full. */
     private boolean purgesActive(SegmentWriter last, long offset) throws IOException {
-        return offset > last.segment().baseOffset() && volume.hasSpaceForRoll();
+        boolean isWorthIt = offset == appends.nextOffset()
+                || (offset > last.segment().baseOffset() && last.position() >= PARTLY_PURGED_BYTES_MIN);
+        return isWorthIt && volume.hasSpaceForRoll();
     }
 
     /**

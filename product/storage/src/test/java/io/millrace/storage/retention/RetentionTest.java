@@ -173,17 +173,17 @@ class RetentionTest {
 
     /** Kafka Streams purges its repartition topics all the time, a little behind their ends. */
     @Test
-    void keepsFewSegmentsOfALogThatIsPurgedAfterEachAppend() throws Exception {
+    void freesTheDiskInFewSegmentsIfALogIsPurgedAfterEachAppend() throws Exception {
         PartitionLog log = open(configured).open(TestStore.EVENTS, configured).join();
-        for (int i = 0; i < 100; i++) {
-            append(log, nowMs);
-            var _ = log.advanceStart(Math.max(0, i - 10));
+        for (int i = 0; i < 80; i++) {
+            append(log, nowMs, 500_000);
+            var _ = log.advanceStart(Math.max(0, i - 3));
             workers.drain(random);
         }
 
-        assertThat(log.logStartOffset()).isEqualTo(89);
-        assertThat(log.segmentsFrom(0)).hasSizeLessThanOrEqualTo(3);
-        assertThat(log.sizeInBytes()).isLessThan(30L * Batches.sized(0, 200).remaining());
+        assertThat(log.logStartOffset()).isEqualTo(76);
+        assertThat(log.segmentsFrom(0)).hasSize(1);
+        assertThat(log.sizeInBytes()).isLessThan(10 << 20);
     }
 
     @ParameterizedTest

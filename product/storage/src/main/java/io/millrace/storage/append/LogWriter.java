@@ -305,12 +305,10 @@ public final class LogWriter {
         if (last != null && !last.isEmpty() && (deletableEnd == appends.nextOffset() || purgesActive(last, offset))) {
             roll(appends.nextOffset());
         }
-        List<Segment> deleted = List.of();
         if (offset > state.start().offset()) {
             state.start(state.start().deletedTo(offset));
-            deleted = dropSegmentsBefore(offset);
         }
-        directory.maintenance().put(new MaintenanceTask.AdvanceStart(state, deleted, done));
+        directory.maintenance().put(new MaintenanceTask.AdvanceStart(state, dropSegmentsBefore(offset), done));
     }
 
     /** Whether a purge ends the active segment. The bytes of its deleted records would otherwise stay until it is full. */

@@ -77,6 +77,9 @@ final class Retention {
         if (newStart > heldFrom) {
             newStart = sparing(log, ages, newStart, RetentionRules.heldStart(ages, config, start, limit, heldFrom));
         }
+        if (newStart == start && isPurged(ages.getFirst(), state.start().offset())) {
+            return log.advanceStart(ages.getFirst().endOffset(), ages.getFirst().endOffset());
+        }
         if (newStart == start) {
             return rollDueMs > log.volume().nowMs()
                     ? CompletableFuture.completedFuture(null)
@@ -108,6 +111,11 @@ final class Retention {
                 heldStart,
                 expiredEnd - 1);
         return expiredEnd;
+    }
+
+    /** A purge leaves such a segment if the disk has no space for the next one. Millrace 1.2 has left it with any disk. */
+    private static boolean isPurged(RetentionRules.SegmentAge segment, long logStartOffset) {
+        return segment.sizeInBytes() > 0 && segment.endOffset() <= logStartOffset;
     }
 
     /** Returns when the active segment has to end for max.compaction.lag.ms. Without appends, nothing else would end it. */

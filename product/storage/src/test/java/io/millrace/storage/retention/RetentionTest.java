@@ -171,6 +171,26 @@ class RetentionTest {
         assertThat(log.end().offset()).isEqualTo(2);
     }
 
+    @Test
+    void freesAPurgedSegmentThatCouldNotEndOnAFullDisk() throws Exception {
+        DiskLogStore store = open(configured);
+        PartitionLog log = store.open(TestStore.EVENTS, configured).join();
+        append(log, nowMs, 500_000);
+        disk.capacity("data", disk.usedBytes("data") + 2_000);
+        store.tick();
+        var _ = log.advanceStart(1);
+        workers.drain(random);
+        assertThat(log.logStartOffset()).isEqualTo(1);
+        assertThat(log.sizeInBytes()).isPositive();
+
+        disk.capacity("data", 1L << 40);
+        store.tick();
+        applyRetention(store);
+
+        assertThat(log.sizeInBytes()).isZero();
+        assertThat(log.end().offset()).isEqualTo(1);
+    }
+
     /** Kafka Streams purges its repartition topics all the time, a little behind their ends. */
     @Test
     void freesTheDiskInFewSegmentsIfALogIsPurgedAfterEachAppend() throws Exception {

@@ -11,8 +11,10 @@ import io.millrace.migration.cluster.CopySettings;
 import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.live.MigrationRun;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,6 +155,42 @@ class CopySafetyTest {
             assertThat(copy.run("queue redrive workers")).contains("Gave 1 ");
             assertThat(copy.run("consume jobs --share workers --count 1")).isEqualTo("job\n");
         }
+    }
+
+    @Test
+    void keepsUnfinishedJobsThatAreOlderThanTheRetention(@TempDir Path directory) throws Exception {
+        source.run("queue create slow --topic backlog --attempts 3");
+        source.produceAt("backlog", Instant.now().minus(Duration.ofDays(8)), "job");
+        source.run("backup " + directory.resolve("saved.backup"));
+
+        for (String command : List.of(
+                "migrate --once --topic backlog --from " + source.bootstrap(),
+                "restore --topic backlog " + directory.resolve("saved.backup"))) {
+            try (var copy = new LocalCluster(
+                    Files.createTempDirectory(directory, "copy"), Map.of("log.retention.check.interval.ms", "10"))) {
+                assertThat(copy.run(command)).doesNotContain("retention.ms");
+                copy.awaitRetention();
+
+                assertThat(copy.read("backlog")).containsExactly("0:job");
+                assertThat(copy.run("config get --group slow share.delivery.count.limit"))
+                        .contains("3");
+            }
+        }
+    }
+
+    @Test
+    void leavesAQueueOfTheTargetAsItIs() throws Exception {
+        source.run("queue create both --topic shared-jobs --attempts 3");
+        source.produce("shared-jobs", "done", "waiting");
+        migrate(ExitCode.DONE, "--topic shared-jobs");
+        target.run("queue create both --attempts 4");
+        target.run("group reset both --topic shared-jobs --from 1");
+
+        migrate(ExitCode.DONE, "--topic shared-jobs");
+
+        assertThat(target.run("config get --group both share.delivery.count.limit"))
+                .contains("4");
+        assertThat(target.run("consume shared-jobs --share both --count 1")).isEqualTo("waiting\n");
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.millrace.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.millrace.cli.Main;
 import io.millrace.cli.command.ExitCode;
@@ -18,6 +19,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -117,6 +119,19 @@ public final class LocalCluster implements AutoCloseable {
                 producer.send(new ProducerRecord<>(topic, value, value)).get();
             }
         }
+    }
+
+    public void produceAt(String topic, Instant time, String value) throws Exception {
+        try (var producer = producer(Map.of())) {
+            producer.send(new ProducerRecord<>(topic, 0, time.toEpochMilli(), value, value))
+                    .get();
+        }
+    }
+
+    /** Waits until retention has deleted a new record of a topic of its own. Needs a short {@code log.retention.check.interval.ms}. */
+    public void awaitRetention() throws Exception {
+        produceAt("expiring", Instant.ofEpochSecond(1), "old");
+        await().atMost(Duration.ofMinutes(1)).until(() -> read("expiring").isEmpty());
     }
 
     /** Appends a batch without records to partition 0. */

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -175,6 +176,25 @@ class PointRestoreTest {
         admin.alterShareGroupOffsets("sharers", Map.of(EVENTS, 3L)).all().get();
         source.run("quota set --client-id slow --produce 1M");
         source.run("quota set --prefix team. partitions=7");
+    }
+
+    @Test
+    void keepsTheUnfinishedJobsOfAQueueThatAreOlderThanTheRetention() throws Exception {
+        LocalCluster source = start();
+        source.run("queue create slow --topic backlog");
+        source.produceAt("backlog", Instant.now().minus(Duration.ofDays(8)), "job");
+        source.run("queue create fast --topic finished");
+        source.produceAt("finished", Instant.now().minus(Duration.ofDays(8)), "job");
+        source.run("group reset fast --from end");
+        nextPoint(id(source));
+        stopAll();
+        LocalCluster target = start("log.retention.check.interval.ms", "10");
+
+        assertThat(target.run(ExitCode.FAILED, "restore " + url())).contains("retention.ms: 1 of 1 in finished.");
+        target.run("restore --allow-expired " + url());
+        target.awaitRetention();
+
+        assertThat(target.read("backlog")).containsExactly("0:job");
     }
 
     private Map<String, Long> objectsOf(Uuid cluster) throws IOException {

@@ -53,12 +53,13 @@ public final class RestoreRun {
                     .with(selection.isWholeCluster() ? all.policies() : ClusterPolicies.NONE);
             ClusterSnapshot chosen = saved.withTopicConfig(topicConfig);
             var warnings = new TransferWarnings(listener);
+            ExpiredRecords.Search search = (range, hasExpired) -> ExpiredRecords.read(backup, range, hasExpired);
             new ExpiredRecords(allowExpired, warnings)
                     .check(
                             saved,
                             backup.timeMs(),
                             topicConfig,
-                            (range, hasExpired) -> ExpiredRecords.read(backup, range, hasExpired));
+                            search.sparingJobs(saved, all.policies().configs()));
             var copy = new ClusterCopy(
                     backup,
                     "",
@@ -73,7 +74,7 @@ public final class RestoreRun {
                 schemas.restore(backup.schemaPages());
             }
             copy.restoreConnectorsStopped(chosen);
-            copy.copy(chosen);
+            copy.copy(chosen, all.policies().configs());
             long verified = copy.verify(chosen);
             var report = new TransferReport("Restored", copy.copied(), chosen, warnings, allowIncomplete);
             report.put("stoppedTopics", warnings.stoppedTopics());

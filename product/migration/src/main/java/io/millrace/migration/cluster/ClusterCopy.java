@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** Brings a Millrace cluster to the state of a snapshot. Each call copies only what is missing. Used by one thread. */
@@ -46,6 +47,9 @@ public final class ClusterCopy {
     private final Map<TopicPartition, Long> startOffsets = new HashMap<>();
     /** The partitions that the target is known to have. */
     private final Set<TopicPartition> prepared = new HashSet<>();
+
+    /** The partitions in which each queue is set up. */
+    private final Map<String, Set<TopicPartition>> queuePartitions = new HashMap<>();
 
     private final Set<String> handledStops = new HashSet<>();
 
@@ -72,8 +76,12 @@ public final class ClusterCopy {
         this.connectors = new ConnectorCopy(source, target, warnings);
     }
 
-    /** Groups follow the records that they refer to. Policies come last, because quotas would slow the copy down. */
-    public void copy(ClusterSnapshot snapshot) {
+    /**
+     * Groups follow the records that they refer to. Policies come last, because quotas would slow the copy down.
+     *
+     * @param configs as for {@link #copyQueues}
+     */
+    public void copy(ClusterSnapshot snapshot, Map<ConfigResource, Map<String, String>> configs) {
         copyTopics(
                 snapshot,
                 existing -> resume(
@@ -83,6 +91,7 @@ public final class ClusterCopy {
                                         .filter(each -> !partitions.containsKey(each))
                                         .toList(),
                                 OffsetSpec.latest())));
+        copyQueues(running(snapshot), configs);
         copyRecords(running(snapshot));
         copyStartOffsets(running(snapshot).ranges());
         copyGroupsAndPolicies(running(snapshot));
@@ -170,6 +179,22 @@ public final class ClusterCopy {
                 .forEach(range -> warnings.add("The target does not know which dead letters of "
                         + range.partition().topic()
                         + " the source has redriven. A redrive in the target gives those back too."));
+    }
+
+    /**
+     * Sets up the queues of a snapshot before their records arrive. Otherwise the target's retention would delete the unfinished jobs
+     * that the source has kept beyond {@code retention.ms}.
+     *
+     * @param configs has the source's configuration of the share groups, also if the snapshot has no policies
+     */
+    public void copyQueues(ClusterSnapshot snapshot, Map<ConfigResource, Map<String, String>> configs) {
+        for (GroupPositions queue : snapshot.queues(configs)) {
+            if (!queue.offsets().keySet().equals(queuePartitions.get(queue.group()))) {
+                policies.copyQueue(queue.resource(), configs.getOrDefault(queue.resource(), Map.of()));
+                groups.startAtBeginning(queue);
+                queuePartitions.put(queue.group(), queue.offsets().keySet());
+            }
+        }
     }
 
     public void copyRecords(ClusterSnapshot snapshot) {

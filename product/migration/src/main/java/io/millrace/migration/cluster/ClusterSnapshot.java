@@ -1,5 +1,6 @@
 package io.millrace.migration.cluster;
 
+import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.migration.records.PartitionRange;
 import java.util.List;
 import java.util.Map;
@@ -7,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The state of a source at one time, without the records themselves.
@@ -43,6 +45,27 @@ public record ClusterSnapshot(
     public ClusterSnapshot withTopicConfig(Map<String, String> values) {
         return new ClusterSnapshot(
                 topics.stream().map(topic -> topic.with(values)).toList(), ranges, groups, policies);
+    }
+
+    public List<String> shareGroups() {
+        return groups.stream()
+                .filter(GroupPositions::share)
+                .map(GroupPositions::group)
+                .toList();
+    }
+
+    /**
+     * Returns the share groups that have a dead-letter topic. Retention spares their unfinished jobs.
+     *
+     * @param configs has the dynamic configuration of the groups
+     */
+    List<GroupPositions> queues(Map<ConfigResource, Map<String, String>> configs) {
+        return groups.stream()
+                .filter(group -> group.share()
+                        && !configs.getOrDefault(group.resource(), Map.of())
+                                .getOrDefault(GroupConfigs.DEAD_LETTER_TOPIC, "")
+                                .isEmpty())
+                .toList();
     }
 
     public Set<String> topicNames() {

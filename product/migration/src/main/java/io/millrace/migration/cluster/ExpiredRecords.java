@@ -14,6 +14,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Checks before a restore what retention is going to delete of it. Restored records keep their timestamps. Only those may go without
@@ -28,6 +30,27 @@ public record ExpiredRecords(boolean accepted, TransferWarnings warnings) {
     @FunctionalInterface
     public interface Search {
         Expiry in(PartitionRange range, LongPredicate hasExpired);
+
+        /**
+         * Returns a search that leaves out the unfinished jobs of queues, as retention does.
+         *
+         * @param configs has the dynamic configuration of the groups
+         */
+        default Search sparingJobs(ClusterSnapshot snapshot, Map<ConfigResource, Map<String, String>> configs) {
+            Map<TopicPartition, Long> firstJobs = snapshot.queues(configs).stream()
+                    .flatMap(queue -> queue.offsets().entrySet().stream())
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey, start -> start.getValue().offset(), Math::min));
+            return (range, hasExpired) -> {
+                Expiry plain = in(range, hasExpired);
+                Long firstJob = firstJobs.get(range.partition());
+                if (firstJob == null) {
+                    return plain;
+                }
+                long finished = plain.all() - (range.end() - firstJob);
+                return new Expiry(Math.clamp(finished, 0, plain.expired()), plain.all());
+            };
+        }
     }
 
     /** Counts the offsets of a partition: all of them, and those before the first record that stays. */

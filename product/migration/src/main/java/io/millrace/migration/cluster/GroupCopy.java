@@ -8,7 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -36,11 +38,25 @@ final class GroupCopy {
     /** @param keepsLater false to overwrite also offsets that are later in the target */
     void copy(List<GroupPositions> groups, boolean keepsLater) {
         for (GroupPositions group : groups) {
-            if (!group.equals(copied.get(group.group())) && RequestRetries.call(() -> copyGroup(group, keepsLater))) {
+            if (!group.equals(copied.get(group.group()))
+                    && RequestRetries.call(() -> tryCommit(group, () -> changes(group, keepsLater)))) {
                 copied.put(group.group(), group);
                 warnings.resolve(subject(group));
             }
         }
+    }
+
+    /**
+     * Starts a share group at offset 0 in those of its partitions in which the target has no start offset. Its real offsets have to wait
+     * for the records, or it would skip new ones after an unfinished copy.
+     */
+    void startAtBeginning(GroupPositions group) {
+        RequestRetries.call(() -> tryCommit(group, () -> {
+            Set<TopicPartition> present = inTarget(group).keySet();
+            return group.offsets().keySet().stream()
+                    .filter(partition -> !present.contains(partition))
+                    .collect(Collectors.toMap(partition -> partition, _ -> new OffsetAndMetadata(0)));
+        }));
     }
 
     Map<TopicPartition, OffsetAndMetadata> copiedOffsets(String group, Predicate<TopicPartition> filter) {
@@ -62,10 +78,10 @@ final class GroupCopy {
                 .toList();
     }
 
-    private boolean copyGroup(GroupPositions group, boolean keepsLater) {
+    private boolean tryCommit(GroupPositions group, Supplier<Map<TopicPartition, OffsetAndMetadata>> changes) {
         try {
             for (var piece : Pieces.of(
-                    changes(group, keepsLater).entrySet(),
+                    changes.get().entrySet(),
                     change -> change.getKey().topic().length()
                             + group.group().length()
                             + change.getValue().metadata().length())) {
@@ -110,26 +126,29 @@ final class GroupCopy {
         }
     }
 
+    private Map<TopicPartition, OffsetAndMetadata> inTarget(GroupPositions group) {
+        return GroupPositions.read(admin, List.of(group.group()), group.share())
+                .getFirst()
+                .offsets();
+    }
+
     private Map<TopicPartition, OffsetAndMetadata> changes(GroupPositions group, boolean keepsLater) {
         Map<TopicPartition, OffsetAndMetadata> changes = new HashMap<>(group.offsets());
         Map<TopicPartition, OffsetAndMetadata> before =
                 copied.getOrDefault(group.group(), group).offsets();
-        GroupPositions.read(admin, List.of(group.group()), group.share())
-                .getFirst()
-                .offsets()
-                .forEach((partition, present) -> {
-                    changes.remove(partition, present);
-                    OffsetAndMetadata wanted = changes.get(partition);
-                    if (keepsLater
-                            && wanted != null
-                            && present.offset() > wanted.offset()
-                            && !present.equals(before.get(partition))) {
-                        changes.remove(partition);
-                        warnings.add(
-                                "Group " + group.group()
-                                        + " is further in the target than in the source, and keeps those offsets. 'millrace group reset' changes them.");
-                    }
-                });
+        inTarget(group).forEach((partition, present) -> {
+            changes.remove(partition, present);
+            OffsetAndMetadata wanted = changes.get(partition);
+            if (keepsLater
+                    && wanted != null
+                    && present.offset() > wanted.offset()
+                    && !present.equals(before.get(partition))) {
+                changes.remove(partition);
+                warnings.add(
+                        "Group " + group.group()
+                                + " is further in the target than in the source, and keeps those offsets. 'millrace group reset' changes them.");
+            }
+        });
         return changes;
     }
 }

@@ -14,6 +14,7 @@ import org.apache.kafka.clients.admin.ListShareGroupOffsetsResult;
 import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * The committed offsets of a group, or the start offsets of a share group.
@@ -58,6 +59,10 @@ public record GroupPositions(String group, boolean share, Map<TopicPartition, Of
             }
         });
         return new GroupPositions(group, share, offsets);
+    }
+
+    ConfigResource resource() {
+        return new ConfigResource(ConfigResource.Type.GROUP, group);
     }
 
     GroupPositions only(Predicate<TopicPartition> filter) {

@@ -2,6 +2,7 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
+import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.migration.records.ClusterAdmin;
@@ -80,6 +81,16 @@ final class PolicyCopy {
             warnOfUsersWithoutAccess(source.users().keySet());
         }
         copied = source;
+    }
+
+    /** Copies the settings of a queue, unless the target has chosen what happens to the dead letters of that group. */
+    void copyQueue(ConfigResource group, Map<String, String> values) {
+        Map<String, String> present = new PolicyReader(admin, "target", false, warnings)
+                .groupConfigs(List.of(group.name()))
+                .getOrDefault(group, Map.of());
+        if (!present.containsKey(GroupConfigs.DEAD_LETTER_TOPIC)) {
+            copyConfig(group, values, present);
+        }
     }
 
     /** Kafka without an authorizer gives all users full access. A new Millrace cluster with logins gives them none. */

@@ -115,6 +115,18 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
     private Map<ConfigResource, Map<String, String>> configs() {
         List<ConfigResource> resources = new ArrayList<>(configuredResources(admin));
         resources.add(new ConfigResource(ConfigResource.Type.BROKER, ""));
+        return configs(resources);
+    }
+
+    /** Reads only the dynamic configuration of some groups. */
+    public Map<ConfigResource, Map<String, String>> groupConfigs(List<String> groups) {
+        List<ConfigResource> resources = groups.stream()
+                .map(group -> new ConfigResource(ConfigResource.Type.GROUP, group))
+                .toList();
+        return readOr("settings of share groups", () -> configs(resources), Map.of());
+    }
+
+    private Map<ConfigResource, Map<String, String>> configs(List<ConfigResource> resources) {
         Map<ConfigResource, Map<String, String>> configs = new HashMap<>();
         for (List<ConfigResource> piece : Pieces.of(resources)) {
             await(admin.describeConfigs(piece).all())

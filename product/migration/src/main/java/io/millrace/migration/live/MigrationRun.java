@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.InterruptException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.UnknownTopicIdException;
@@ -60,6 +61,7 @@ public final class MigrationRun {
     private final SchemaImport schemas;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private ClusterSnapshot snapshot = new ClusterSnapshot(List.of(), List.of(), List.of(), ClusterPolicies.NONE);
+    private Map<ConfigResource, Map<String, String>> groupConfigs = Map.of();
     private String lastStatus = "";
 
     /** The ids by which records are fetched. */
@@ -119,7 +121,7 @@ public final class MigrationRun {
         try {
             snapshot = readAll();
             copySchemas();
-            copy.copy(snapshot);
+            copy.copy(snapshot, groupConfigs);
             copy.renewOffsets(snapshot);
             if (continuesEarlierRun && selection.isWholeCluster()) {
                 ClusterPolicies ofTarget =
@@ -194,7 +196,7 @@ public final class MigrationRun {
             snapshot = withMetadata ? readAll() : readOffsets();
             requireSameTarget();
             copySchemas();
-            copy.copy(snapshot);
+            copy.copy(snapshot, groupConfigs);
             if (withMetadata) {
                 showOnce(
                         "Following: " + copy.copied().text() + " copied; "
@@ -227,6 +229,8 @@ public final class MigrationRun {
         ClusterSnapshot next = confirmed(snapshots.snapshot(
                 snapshots.topics(present),
                 selection.isWholeCluster() ? policies.read(snapshot.policies()) : ClusterPolicies.NONE));
+        groupConfigs =
+                selection.isWholeCluster() ? next.policies().configs() : policies.groupConfigs(next.shareGroups());
         SourceRules.requireSomePolicies(hadTopics, snapshot.policies(), next.policies());
         hadTopics = !identity.topicIds().isEmpty();
         if (!hasCheckedEarlierCopies) {

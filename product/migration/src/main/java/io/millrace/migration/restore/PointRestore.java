@@ -78,8 +78,13 @@ public final class PointRestore {
                     + time(point.timeMs()) + ", " + duration.apply(ageMs) + " ago";
             listener.progress("Restoring " + description);
             ClusterSnapshot saved = source.snapshot(options.selection());
+            ExpiredRecords.Search search = source::expiry;
             new ExpiredRecords(options.allowExpired(), warnings)
-                    .check(saved, point.timeMs(), options.topicConfig(), source::expiry);
+                    .check(
+                            saved,
+                            point.timeMs(),
+                            options.topicConfig(),
+                            search.sparingJobs(saved, source.policies().configs()));
             TransferReport report = restore(
                     options.inPlace()
                             ? source
@@ -125,6 +130,7 @@ public final class PointRestore {
         if (chosen.topics().isEmpty()) {
             target.recordOrigin(begun, false);
         }
+        copy.copyQueues(snapshot, source.policies().configs());
         schemas.restore(schemaPages);
         Map<TopicPartition, RemoteLog> pointers = new HashMap<>();
         snapshot.ranges().stream()

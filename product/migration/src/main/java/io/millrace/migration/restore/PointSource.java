@@ -138,7 +138,7 @@ final class PointSource implements BatchSource {
         return new GroupPositions(group.id(), group.share(), offsets);
     }
 
-    private ClusterPolicies policies() {
+    ClusterPolicies policies() {
         SavedMetadata metadata = point.metadata();
         Map<String, List<ScramCredentialInfo>> users = new TreeMap<>();
         metadata.users()

@@ -25,6 +25,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -425,8 +426,9 @@ class QueueLossesTest {
         commands.run("acl add --user limited --read --group real --topic real");
         try (ClusterAdmin worker = login("worker");
                 ClusterAdmin limited = login("limited")) {
-            var page =
-                    worker.call(ListDeadLettersOperation.TYPE, new ListDeadLettersOperation.Request("real", 0, 0, 9));
+            var page = worker.call(
+                    ListDeadLettersOperation.TYPE,
+                    new ListDeadLettersOperation.Request("real", 0, 0, 9, Optional.empty()));
             var invented = new RedriveOperation.Request(
                     "real", page.bySource().getFirst().source(), page.topicId(), 0, List.of(new Letter(1, 7)), false);
 

@@ -1,9 +1,12 @@
 package io.millrace.cli.group;
 
 import io.millrace.broker.api.share.GroupRedrive;
+import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.cli.record.PointOption;
 import io.millrace.protocol.operation.RedriveCounts;
+import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -27,16 +30,38 @@ final class QueueRedriveCommand extends AdminCommand {
     @Nullable
     String topic;
 
+    @Option(
+            names = "--copied-since",
+            paramLabel = "TIME",
+            description =
+                    "For the first redrive after a migration, restore or promotion: the time of the last redrive in the source."
+                            + " Older copied letters count as handled. 'beginning' gives all of them back, and 'end' none.")
+    @Nullable
+    String copiedSince;
+
     @Option(names = "--dry-run", description = "Only count the records.")
     boolean dryRun;
+
+    private static long sinceMs(String text) {
+        return switch (PointOption.parse("--copied-since", text)) {
+            case StartPoint.Beginning _ -> Long.MIN_VALUE;
+            case StartPoint.End _ -> Long.MAX_VALUE;
+            default -> PointOption.parseTime("--copied-since", text);
+        };
+    }
 
     @Override
     protected void run(Admin admin) {
         if (topic != null) {
             describeTopic(admin, topic);
         }
-        GroupRedrive.Result result =
-                new GroupRedrive(operations(admin), group, name -> topic == null || name.equals(topic), dryRun).run();
+        GroupRedrive.Result result = new GroupRedrive(
+                        operations(admin),
+                        group,
+                        name -> topic == null || name.equals(topic),
+                        Optional.ofNullable(copiedSince).map(QueueRedriveCommand::sinceMs),
+                        dryRun)
+                .run();
         RedriveCounts counts = result.counts();
         printResult(
                 (dryRun ? "Nothing has changed. Without --dry-run, this gives " : "Gave ") + counts.returned()

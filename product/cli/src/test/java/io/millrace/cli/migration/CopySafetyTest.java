@@ -152,7 +152,8 @@ class CopySafetyTest {
 
         for (LocalCluster copy : List.of(target, third)) {
             copy.run("queue create workers --topic jobs");
-            assertThat(copy.run("queue redrive workers")).contains("Gave 1 ");
+            assertThat(copy.run("queue redrive workers --copied-since beginning"))
+                    .contains("Gave 1 ");
             assertThat(copy.run("consume jobs --share workers --count 1")).isEqualTo("job\n");
         }
     }
@@ -191,6 +192,38 @@ class CopySafetyTest {
         assertThat(target.run("config get --group both share.delivery.count.limit"))
                 .contains("4");
         assertThat(target.run("consume shared-jobs --share both --count 1")).isEqualTo("waiting\n");
+    }
+
+    @Test
+    void redriveInACopyRepeatsNoLetterThatTheSourceHasRedriven() throws Exception {
+        source.produce("mails", "repaired");
+        source.run("queue create mailer --topic mails");
+        source.run("consume mails --share mailer --reject --count 1");
+        source.run("consume dlq.mailer --from beginning --count 1");
+        await().atMost(Duration.ofSeconds(60)).untilAsserted(() -> source.run("queue redrive mailer"));
+        source.run("consume mails --share mailer --count 1");
+        long redrivenMs = System.currentTimeMillis();
+        source.produce("mails", "waiting");
+        source.run("consume mails --share mailer --reject --count 1");
+        source.run("consume dlq.mailer --from beginning --count 2");
+        await().atMost(Duration.ofSeconds(60))
+                .untilAsserted(
+                        () -> assertThat(source.run("group describe mailer")).containsPattern("mails +0 +2 +0 "));
+        assertThat(migrate(ExitCode.DONE, "--topic mails,dlq.mailer")).contains("--copied-since");
+        target.run("queue create mailer --topic mails");
+
+        assertThat(target.run(ExitCode.FAILED, "queue redrive mailer")).contains("queue redrive mailer --copied-since");
+        assertThat(target.run("queue redrive mailer --copied-since end --dry-run"))
+                .contains("gives 0 ");
+        assertThat(target.run("queue redrive mailer --copied-since @" + redrivenMs))
+                .contains("Gave 1 ", "handled before: 1.");
+
+        assertThat(target.run("consume mails --share mailer --reject --count 1"))
+                .isEqualTo("waiting\n");
+        target.run("consume dlq.mailer --from beginning --count 3");
+        assertThat(target.run("queue redrive mailer --dry-run")).contains("gives 1 ", "handled before: 2.");
+        assertThat(target.run("queue redrive mailer --dry-run --copied-since end"))
+                .contains("gives 1 ");
     }
 
     @Test

@@ -24,6 +24,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -141,7 +142,8 @@ public record GroupsPage(ConsoleView view, LagHistory history) {
     public JsonObject redrive(ConsoleRequest request) throws ConsoleException {
         String id = request.text("group");
         view.require(AclOperation.READ, ResourceType.GROUP, id);
-        GroupRedrive.Result result = new GroupRedrive(view.operations(), id, _ -> true, !request.flag("apply")).run();
+        GroupRedrive.Result result =
+                new GroupRedrive(view.operations(), id, _ -> true, Optional.empty(), !request.flag("apply")).run();
         return new JsonObject().put("counts", result.counts()).put("problems", result.problems());
     }
 

@@ -153,6 +153,11 @@ final class TopicCopy {
             var created = new NewTopic(topic.name(), Optional.of(topic.partitions()), replicas).configs(values);
             targetIds.put(
                     topic.name(), await(admin.createTopics(List.of(created)).topicId(topic.name())));
+            if (Boolean.parseBoolean(topic.own().get(TopicConfig.ERRORS_DEADLETTERQUEUE_GROUP_ENABLE_CONFIG))) {
+                warnings.add(
+                        "The copy does not know which dead letters were redriven. If it has some, the first"
+                                + " 'millrace queue redrive' of a queue needs --copied-since with the time of the last redrive in the source.");
+            }
         } else {
             updatePartitions(topic, found.partitions().size());
             updateConfig(topic, origin);

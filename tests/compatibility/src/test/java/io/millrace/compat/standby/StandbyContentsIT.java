@@ -196,7 +196,8 @@ class StandbyContentsIT {
             standby.millrace("standby", "promote", "--force").assertSucceeded();
 
             assertThat(take(standby, "--count", "1")).containsExactly("0xx");
-            standby.millrace("queue", "redrive", "workers").assertSucceeded();
+            standby.millrace("queue", "redrive", "workers", "--copied-since", "beginning")
+                    .assertSucceeded();
             assertThat(take(standby, "--count", "1")).containsExactly("0x");
         }
     }

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -21,6 +22,7 @@ public final class GroupRedrive {
     private final OperationClient operations;
     private final String group;
     private final Predicate<String> topics;
+    private final Optional<Long> copiedSinceMs;
     private final boolean isDryRun;
     /** Later letters of these partitions are not sent, because their leaders would then skip the remaining ones for good. */
     private final Set<TopicPartition> stopped = new HashSet<>();
@@ -36,8 +38,17 @@ public final class GroupRedrive {
      */
     public record Result(RedriveCounts counts, long expired, List<String> problems) {}
 
-    /** @param topics selects letters by the topic of their records */
-    public GroupRedrive(OperationClient operations, String group, Predicate<String> topics, boolean isDryRun) {
+    /**
+     * @param topics selects letters by the topic of their records
+     * @param copiedSinceMs as in {@link ListDeadLettersOperation.Request}
+     */
+    public GroupRedrive(
+            OperationClient operations,
+            String group,
+            Predicate<String> topics,
+            Optional<Long> copiedSinceMs,
+            boolean isDryRun) {
+        this.copiedSinceMs = copiedSinceMs;
         this.operations = operations;
         this.group = group;
         this.topics = topics;
@@ -52,7 +63,7 @@ public final class GroupRedrive {
             for (long next = 0; next < end; ) {
                 Page page = operations.call(
                         ListDeadLettersOperation.TYPE,
-                        new ListDeadLettersOperation.Request(group, partition, next, end));
+                        new ListDeadLettersOperation.Request(group, partition, next, end, copiedSinceMs));
                 for (Letters each : page.bySource()) {
                     if (topics.test(each.source().topic())) {
                         total = total.plus(send(new RedriveOperation.Request(

@@ -3,6 +3,7 @@ package io.millrace.broker.api.share;
 import static io.millrace.broker.share.DeadLetterSettings.HEADER_PREFIX;
 import static io.millrace.broker.share.DeadLetterSettings.TOPIC_ID_HEADER;
 
+import io.millrace.broker.lag.Await;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -13,11 +14,14 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.protocol.operation.OperationType;
+import io.millrace.system.UntrustedText;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.acl.AclOperation;
@@ -38,8 +42,12 @@ public record ListDeadLettersOperation(ShareRequests requests)
     private static final int PAGE_RECORDS = 2_000;
     private static final int PAGE_BYTES = 64 << 20;
 
-    /** @param endOffset excluded; it may lie behind the end of the log */
-    public record Request(String group, int partition, long offset, long endOffset) {}
+    /**
+     * @param endOffset excluded; it may lie behind the end of the log
+     * @param copiedSinceMs older letters from before a copy count as handled. Without it, letters from before a copy are refused until a
+     *     redrive has passed them
+     */
+    public record Request(String group, int partition, long offset, long endOffset, Optional<Long> copiedSinceMs) {}
 
     /** @param topicId empty if the letters have none, and the topic does not exist */
     public record Source(String topic, String topicId, int partition) {
@@ -108,12 +116,17 @@ public record ListDeadLettersOperation(ShareRequests requests)
         LedLog log = LedLog.of(requests.replicas(), name, request.partition());
         long end = Math.min(request.endOffset(), log.committedEnd());
         long start = log.log().logStartOffset();
-        Scan scan = scan(log, request.group(), requests.image().get(), Math.max(request.offset(), start), end);
-        CompletableFuture<Long> handled = request.offset() == 0 && start > 0
-                ? new RedrivePositions(
-                                requests.partitions().environment(), request.group(), topic.id(), request.partition())
-                        .highest()
-                : CompletableFuture.completedFuture(start);
+        ClusterImage image = requests.image().get();
+        var contents =
+                new PageContents(request.group(), image, request.copiedSinceMs().orElse(Long.MIN_VALUE));
+        Scan scan = scan(log, contents, Math.max(request.offset(), start), end);
+        var positions = new RedrivePositions(
+                requests.partitions().environment(), request.group(), topic.id(), request.partition());
+        if (request.copiedSinceMs().isEmpty()) {
+            requirePassed(contents.lastCopied, positions, image);
+        }
+        CompletableFuture<Long> handled =
+                request.offset() == 0 && start > 0 ? positions.highest() : CompletableFuture.completedFuture(start);
         return handled.thenApply(position -> new Page(
                 topic.id().toString(),
                 topic.partitions().size(),
@@ -123,11 +136,33 @@ public record ListDeadLettersOperation(ShareRequests requests)
                 Math.max(0, start - position)));
     }
 
+    /** A copy lacks the positions of its source's redrives, so its first redrive would repeat jobs that were finished long ago. Blocks. */
+    private static void requirePassed(Map<Source, Long> lastCopied, RedrivePositions positions, ClusterImage image)
+            throws IOException {
+        for (var each : lastCopied.entrySet()) {
+            Source source = each.getKey();
+            Optional<TopicImage> topic = image.topic(source.topic()).filter(source::isIn);
+            if (topic.isPresent()
+                    && Await.response(positions.of(topic.get(), source.partition()))
+                                    .orElse(Long.MAX_VALUE)
+                            <= each.getValue()) {
+                throw Errors.POLICY_VIOLATION.exception("Topic " + source.topic()
+                        + " is a copy, which does not know which of its earlier dead letters were redriven in the source."
+                        + " Name the time of the last redrive there: millrace queue redrive "
+                        + UntrustedText.shellWord(positions.group())
+                        + " --copied-since TIME ('beginning' gives all of these letters back, and 'end' none)");
+            }
+        }
+    }
+
     record Scan(long nextOffset, List<Letters> bySource) {}
 
     /** Reads one page of the letters of a group. Blocks. */
     static Scan scan(LedLog log, String group, ClusterImage image, long from, long end) throws IOException {
-        var page = new PageContents(group, image);
+        return scan(log, new PageContents(group, image, Long.MIN_VALUE), from, end);
+    }
+
+    private static Scan scan(LedLog log, PageContents page, long from, long end) throws IOException {
         long next = from;
         while (next < end && page.hasRoom()) {
             next = log.readBatch(next, record -> record.offset() < end && page.offer(record));
@@ -147,11 +182,16 @@ public record ListDeadLettersOperation(ShareRequests requests)
 
         private final String group;
         private final ClusterImage image;
+        private final long copiedSinceMs;
         private final Map<Source, List<Letter>> letters = new LinkedHashMap<>();
+        /** The offset of the last letter that was written before the topic of its record was copied. */
+        private final Map<Source, Long> lastCopied = new HashMap<>();
+
         private int records;
         private long bytes;
 
-        PageContents(String group, ClusterImage image) {
+        PageContents(String group, ClusterImage image, long copiedSinceMs) {
+            this.copiedSinceMs = copiedSinceMs;
             this.image = image;
             this.group = group;
         }
@@ -170,8 +210,13 @@ public record ListDeadLettersOperation(ShareRequests requests)
             String topic = text(headers, HEADER_PREFIX + "topic");
             String topicId = text(headers, TOPIC_ID_HEADER);
             // Letters of Apache Kafka and of older brokers have no id. Copied letters have that of another cluster.
-            if (topicId.isEmpty() || sourceIds(topic).contains(topicId)) {
-                topicId = image.topic(topic).map(found -> found.id().toString()).orElse("");
+            List<String> sourceIds = sourceIds(topic);
+            boolean isCopied = false;
+            if (topicId.isEmpty() || sourceIds.contains(topicId)) {
+                String ownId =
+                        image.topic(topic).map(found -> found.id().toString()).orElse("");
+                isCopied = !sourceIds.isEmpty() && !topicId.equals(ownId);
+                topicId = ownId;
             }
             String partition = text(headers, HEADER_PREFIX + "partition");
             String offset = text(headers, HEADER_PREFIX + "offset");
@@ -180,8 +225,15 @@ public record ListDeadLettersOperation(ShareRequests requests)
                     && PARTITION.matcher(partition).matches()
                     && OFFSET.matcher(offset).matches();
             if (isLetter && text(headers, HEADER_PREFIX + "group").equals(group)) {
-                letters.computeIfAbsent(new Source(topic, topicId, Integer.parseInt(partition)), _ -> new ArrayList<>())
-                        .add(new Letter(record.offset(), Long.parseLong(offset)));
+                var source = new Source(topic, topicId, Integer.parseInt(partition));
+                if (isCopied) {
+                    lastCopied.put(source, record.offset());
+                }
+                letters.computeIfAbsent(source, _ -> new ArrayList<>())
+                        .add(
+                                isCopied && record.timestamp() < copiedSinceMs
+                                        ? Letter.handled(record.offset())
+                                        : new Letter(record.offset(), Long.parseLong(offset)));
             }
             return true;
         }

@@ -17,7 +17,14 @@ import org.apache.kafka.common.Uuid;
  */
 public record Redrive(Uuid topicId, int partition, List<Letter> letters, Set<Long> existing, boolean isDryRun) {
     /** The offset of a dead letter, and that of the record that it names. */
-    public record Letter(long offset, long recordOffset) {}
+    public record Letter(long offset, long recordOffset) {
+        private static final long NO_RECORD = -1;
+
+        /** A letter that the redrive only passes, because it was handled in another cluster. */
+        public static Letter handled(long offset) {
+            return new Letter(offset, NO_RECORD);
+        }
+    }
 
     /** @param redrives has to be stored together with the deliveries */
     public record Result(RedriveCounts counts, Redrives redrives) {}
@@ -31,7 +38,7 @@ public record Redrive(Uuid topicId, int partition, List<Letter> letters, Set<Lon
         long deleted = 0;
         for (Letter letter : letters) {
             long offset = letter.recordOffset();
-            if (letter.offset() < next || returned.contains(offset)) {
+            if (letter.offset() < next || offset == Letter.NO_RECORD || returned.contains(offset)) {
                 skipped++;
             } else if (!existing.contains(offset)) {
                 deleted++;

@@ -47,9 +47,6 @@ final class Eviction {
             List<SegmentAge> ages,
             boolean mayRoll,
             EvictionGuard guard) {
-        if (segments.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
         LogState state = log.state();
         RemoteRange remote = config.tiering().remote();
         long nowMs = log.volume().nowMs();

@@ -48,6 +48,10 @@ final class Retention {
         long limit = state.retentionLimit();
         long start = state.localStartOffset();
         SegmentList segments = state.segments();
+        if (segments.isEmpty()) {
+            nextCheck.accept(CheckSchedule.NEVER_MS);
+            return CompletableFuture.completedFuture(null);
+        }
         List<RetentionRules.SegmentAge> ages = new ArrayList<>();
         long rollDueMs = CheckSchedule.NEVER_MS;
         for (int i = 0; i < segments.size(); i++) {
@@ -113,7 +117,7 @@ final class Retention {
         return expiredEnd;
     }
 
-    /** A purge leaves such a segment if the disk has no space for the next one. Millrace 1.2 has left it with any disk. */
+    /** A purge leaves such a segment if the disk has no space for the next one. Logs of earlier releases have them too. */
     private static boolean isPurged(RetentionRules.SegmentAge segment, long logStartOffset) {
         return segment.sizeInBytes() > 0 && segment.endOffset() <= logStartOffset;
     }

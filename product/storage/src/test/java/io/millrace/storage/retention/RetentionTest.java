@@ -317,19 +317,31 @@ class RetentionTest {
         LogConfig config = TestConfigs.retention(1 << 20, 1_000, -1);
         DiskLogStore store = open(config);
         append(store.open(TestStore.EVENTS, config).join(), 8_000);
+        onClockRead = () -> {
+            var _ = store.delete(TestStore.EVENTS);
+        };
+
+        assertThat(warningsOfSweep(store)).isEmpty();
+        assertThat(store.stored()).isEmpty();
+    }
+
+    @Test
+    void logsNoWarningForALogWithoutFiles() throws Exception {
+        DiskLogStore store = open(configured);
+        store.open(TestStore.EVENTS, configured).join();
+
+        assertThat(warningsOfSweep(store)).isEmpty();
+    }
+
+    private List<ILoggingEvent> warningsOfSweep(DiskLogStore store) {
         ListAppender<ILoggingEvent> logged = new ListAppender<>();
         logged.start();
         Logger logger = (Logger) LoggerFactory.getLogger(RetentionSweep.class);
         logger.addAppender(logged);
         logger.setLevel(Level.WARN);
-        onClockRead = () -> {
-            var _ = store.delete(TestStore.EVENTS);
-        };
         try {
             applyRetention(store);
-
-            assertThat(store.stored()).isEmpty();
-            assertThat(logged.list).isEmpty();
+            return logged.list;
         } finally {
             logger.setLevel(null);
             logger.detachAppender(logged);

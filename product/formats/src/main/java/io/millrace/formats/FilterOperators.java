@@ -65,14 +65,19 @@ final class FilterOperators {
 
     private FilterOperators() {}
 
-    /** The result needs another type check. */
-    static CelAbstractSyntaxTree replace(CelAbstractSyntaxTree checked) {
-        CelMutableAst tree = CelMutableAst.fromCelAst(checked);
-        List<CelMutableExpr> nodes = CelNavigableMutableAst.fromAst(tree)
+    /** Returns all nodes as they are now, so that the caller can add others while it visits them. */
+    static List<CelMutableExpr> nodes(CelMutableAst tree) {
+        return CelNavigableMutableAst.fromAst(tree)
                 .getRoot()
                 .allNodes()
                 .map(CelNavigableMutableExpr::expr)
                 .toList();
+    }
+
+    /** The result needs another type check. */
+    static CelAbstractSyntaxTree replace(CelAbstractSyntaxTree checked) {
+        CelMutableAst tree = CelMutableAst.fromCelAst(checked);
+        List<CelMutableExpr> nodes = nodes(tree);
         long lastId = nodes.stream().mapToLong(CelMutableExpr::id).max().orElse(0);
         for (CelMutableExpr node : nodes) {
             if (node.getKind() != CelExpr.ExprKind.Kind.CALL) {

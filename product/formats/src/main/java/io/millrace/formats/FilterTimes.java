@@ -7,8 +7,6 @@ import dev.cel.common.CelOverloadDecl;
 import dev.cel.common.ast.CelExpr;
 import dev.cel.common.ast.CelMutableExpr;
 import dev.cel.common.ast.CelMutableExpr.CelMutableCall;
-import dev.cel.common.navigation.CelNavigableMutableAst;
-import dev.cel.common.navigation.CelNavigableMutableExpr;
 import dev.cel.common.types.CelType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.runtime.CelFunctionBinding;
@@ -44,11 +42,7 @@ final class FilterTimes {
     /** Converts each field that meets a timestamp, or is passed to {@code timestamp()}. The result needs another type check. */
     static CelAbstractSyntaxTree convertFields(CelAbstractSyntaxTree checked) {
         CelMutableAst tree = CelMutableAst.fromCelAst(checked);
-        List<CelMutableExpr> nodes = CelNavigableMutableAst.fromAst(tree)
-                .getRoot()
-                .allNodes()
-                .map(CelNavigableMutableExpr::expr)
-                .toList();
+        List<CelMutableExpr> nodes = FilterOperators.nodes(tree);
         long lastId = nodes.stream().mapToLong(CelMutableExpr::id).max().orElse(0);
         for (CelMutableExpr node : nodes) {
             if (node.getKind() == CelExpr.ExprKind.Kind.CALL && needsTimes(node.call(), checked)) {

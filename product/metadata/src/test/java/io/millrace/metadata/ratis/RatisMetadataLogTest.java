@@ -180,6 +180,10 @@ class RatisMetadataLogTest {
                 .hasCauseInstanceOf(KafkaStorageException.class);
         isBroken.set(false);
         assertThatThrownBy(() -> apply(log, topic(2))).hasCauseInstanceOf(KafkaStorageException.class);
+        // The last command is rejected at once, while earlier ones can still wait for their result.
+        CompletableFuture.allOf(futures.toArray(CompletableFuture[]::new))
+                .handle((done, failure) -> done)
+                .get(60, TimeUnit.SECONDS);
         long acknowledged = last.version()
                 + futures.stream()
                         .filter(future -> !future.isCompletedExceptionally())

@@ -1,6 +1,7 @@
 package io.millrace.coordinator;
 
 import io.millrace.protocol.ErrorMapping;
+import io.millrace.system.Backoff;
 import java.util.ArrayDeque;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -25,8 +26,7 @@ final class ShardRunner<C, R> {
     /** Commands that a shard executes before other shards get the thread. */
     private static final int COMMANDS_PER_TURN = 256;
 
-    private static final long MIN_RETRY_MS = 1_000;
-    private static final long MAX_RETRY_MS = 60_000;
+    private static final Backoff BACKOFF = new Backoff(1_000, 60_000);
 
     private final int id;
     private final String name;
@@ -42,7 +42,7 @@ final class ShardRunner<C, R> {
     private final AtomicBoolean running = new AtomicBoolean();
 
     private int leaderEpoch = -1;
-    private long retryMs = MIN_RETRY_MS;
+    private long retryMs = BACKOFF.firstMs();
 
     /** Whether the shard was reloaded after an append of unknown outcome, and has committed nothing since. */
     private boolean reloadedWithoutCommit;
@@ -120,7 +120,7 @@ final class ShardRunner<C, R> {
             } else if (epoch > leaderEpoch) {
                 unload(Errors.NOT_COORDINATOR);
                 leaderEpoch = epoch;
-                retryMs = MIN_RETRY_MS;
+                retryMs = BACKOFF.firstMs();
                 load();
             }
         });
@@ -233,7 +233,7 @@ final class ShardRunner<C, R> {
         if (failure == null) {
             shard.appendCommitted();
             reloadedWithoutCommit = false;
-            retryMs = MIN_RETRY_MS;
+            retryMs = BACKOFF.firstMs();
         } else if (failure instanceof NotAppendedException rejected) {
             LOG.warn("{}: The log has rejected an append: {}", name, rejected.error());
             shard.appendRejected(AppendErrors.toClient(rejected), now());
@@ -316,7 +316,7 @@ final class ShardRunner<C, R> {
             }
         };
         var _ = environment.timer().schedule(retryMs, () -> enqueue(load));
-        retryMs = Math.min(2 * retryMs, MAX_RETRY_MS);
+        retryMs = BACKOFF.nextMs(retryMs);
     }
 
     private void unload(Errors error) {

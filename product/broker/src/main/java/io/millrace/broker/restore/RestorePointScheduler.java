@@ -13,6 +13,7 @@ import io.millrace.protocol.OperationTransport;
 import io.millrace.remote.history.SecondCluster;
 import io.millrace.remote.history.UnknownHistory;
 import io.millrace.remote.store.ObjectStore;
+import io.millrace.system.Backoff;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -34,8 +35,7 @@ import org.slf4j.event.Level;
 public final class RestorePointScheduler implements MetadataLog.ImageListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestorePointScheduler.class);
     private static final int COMPLETE_ATTEMPTS = 4;
-    private static final long FIRST_RETRY_MS = 1_000;
-    private static final int RETRY_DOUBLINGS_MAX = 6;
+    private static final Backoff BACKOFF = new Backoff(1_000, 64_000);
     private static final long HISTORY_CHECK_MS = 10_000;
 
     /** Three times the default interval of points. */
@@ -182,9 +182,8 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
             return Long.MAX_VALUE;
         }
         if (failuresInRow > 0) {
-            long backoffMs = FIRST_RETRY_MS << Math.min(failuresInRow - 1, RETRY_DOUBLINGS_MAX);
             return failedMs
-                    + Math.min(backoffMs, Math.max(interval, FIRST_RETRY_MS))
+                    + Math.min(BACKOFF.delayMs(failuresInRow - 1), Math.max(interval, BACKOFF.firstMs()))
                     - metadata.clock().steadyMs();
         }
         if (interval == 0) {

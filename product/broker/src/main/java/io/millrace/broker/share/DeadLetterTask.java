@@ -3,6 +3,7 @@ package io.millrace.broker.share;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.delivery.DeadLetters;
 import io.millrace.replication.partition.Partition;
+import io.millrace.system.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,7 @@ import java.util.function.Consumer;
  * it from one thread at a time.
  */
 final class DeadLetterTask {
-    private static final long BACKOFF_MS_MIN = 500;
-    private static final long BACKOFF_MS_MAX = 30_000;
+    private static final Backoff BACKOFF = new Backoff(500, 30_000);
 
     private final ShareEnvironment environment;
     private final SharePartitionKey key;
@@ -68,7 +68,7 @@ final class DeadLetterTask {
         if (!finished.isEmpty()) {
             onWritten.accept(finished);
         }
-        backoffMs = isComplete ? 0 : Math.clamp(2 * backoffMs, BACKOFF_MS_MIN, BACKOFF_MS_MAX);
+        backoffMs = isComplete ? 0 : BACKOFF.nextMs(backoffMs);
         if (isComplete) {
             onEnded.run();
         } else {

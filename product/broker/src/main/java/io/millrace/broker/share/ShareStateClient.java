@@ -10,6 +10,7 @@ import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.system.Backoff;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.kafka.common.internals.Topic;
@@ -32,8 +33,7 @@ public record ShareStateClient(
         Runnable createTopic)
         implements ShareStateStore {
     private static final long TIMEOUT_MS = 30_000;
-    private static final long RETRY_MS_MIN = 10;
-    private static final long RETRY_MS_MAX = 500;
+    private static final Backoff BACKOFF = new Backoff(10, 500);
 
     @Override
     public CompletableFuture<ShareStateResult> submit(ShareStateRequest request) {
@@ -51,7 +51,7 @@ public record ShareStateClient(
                         result.complete(outcome);
                         return;
                     }
-                    long delayMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN << Math.min(attempts, 10));
+                    long delayMs = BACKOFF.delayMs(attempts);
                     var _ = timer.schedule(delayMs, () -> attempt(request, result, attempts + 1, deadlineMs));
                 });
     }

@@ -7,6 +7,7 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
+import io.millrace.system.Backoff;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -41,8 +42,7 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
     /** Per request, unless a single transaction has more. */
     private static final int PARTITIONS_MAX = 5_000;
 
-    private static final long RETRY_MS_MIN = 10;
-    private static final long RETRY_MS_MAX = 1_000;
+    private static final Backoff BACKOFF = new Backoff(10, 1_000);
     /** Reached after a few seconds. */
     private static final int ATTEMPTS_BEFORE_WARNING = 10;
 
@@ -304,7 +304,7 @@ public final class TransactionMarkerSender implements TransactionMarkerWriter {
                     attempts,
                     error);
         }
-        long delayMs = Math.min(RETRY_MS_MAX, RETRY_MS_MIN << Math.min(attempts, 10));
+        long delayMs = BACKOFF.delayMs(attempts);
         var _ = timer.schedule(delayMs, () -> dispatch(new MarkerPart(part.transaction, part.partitions, attempts)));
     }
 }

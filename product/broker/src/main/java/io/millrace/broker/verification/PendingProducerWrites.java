@@ -4,6 +4,7 @@ import io.millrace.broker.verification.TransactionalWrite.Producer;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.TransactionVerificationState;
 import io.millrace.storage.verification.Verification;
+import io.millrace.system.Backoff;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -25,7 +26,7 @@ final class PendingProducerWrites {
      */
     private static final int ATTEMPTS_MAX = 14;
 
-    private static final long RETRY_MS_MAX = 8;
+    private static final Backoff BACKOFF = new Backoff(1, 8);
 
     private final AddPartitionsToTxnClient client;
     private final Consumer<PendingProducerWrites> onEmpty;
@@ -153,8 +154,7 @@ final class PendingProducerWrites {
         }
         boolean canRetry = error == Errors.CONCURRENT_TRANSACTIONS && producer.support() == TransactionSupport.IMPLICIT;
         if (canRetry && ++attempts < ATTEMPTS_MAX) {
-            var _ = write.timer()
-                    .schedule(this::process, Math.min(RETRY_MS_MAX, 1L << attempts), TimeUnit.MILLISECONDS);
+            var _ = write.timer().schedule(this::process, BACKOFF.delayMs(attempts), TimeUnit.MILLISECONDS);
             return false;
         }
         log.verifications().cancel(producer.id(), verification);

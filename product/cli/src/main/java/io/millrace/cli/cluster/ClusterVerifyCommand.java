@@ -14,6 +14,7 @@ import io.millrace.cli.report.ActivityClient;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.protocol.records.UnreadableOffsets;
 import io.millrace.system.Amounts;
+import io.millrace.system.Backoff;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -46,8 +47,7 @@ import picocli.CommandLine.Option;
           1  records are damaged or unreadable, or a broker was not checked completely\
         """)
 final class ClusterVerifyCommand extends AdminCommand {
-    private static final long POLL_MS_MIN = 50;
-    private static final long POLL_MS_MAX = 1_000;
+    private static final Backoff BACKOFF = new Backoff(50, 1_000);
     private static final long PROGRESS_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     @Option(
@@ -74,7 +74,7 @@ final class ClusterVerifyCommand extends AdminCommand {
                     "Look for all objects in the object store and read their indexes, but do not download their records.")
     boolean skipsDownloads;
 
-    private long pollMs = POLL_MS_MIN;
+    private long pollMs = BACKOFF.firstMs();
     private long progressNanos = System.nanoTime();
 
     @Override
@@ -133,7 +133,7 @@ final class ClusterVerifyCommand extends AdminCommand {
         var request = new VerifyOperation.Request(
                 ThreadLocalRandom.current().nextLong(1L << 59), (long) throttleMib << 20, topic);
         VerifyProgress progress = new VerifyProgress();
-        pollMs = POLL_MS_MIN;
+        pollMs = BACKOFF.firstMs();
         while (true) {
             progress.add(operations(admin).find(target.type(), request).orElseThrow(ClusterVerifyCommand::unsupported));
             if (progress.hasEnded()) {
@@ -176,7 +176,7 @@ final class ClusterVerifyCommand extends AdminCommand {
             Thread.currentThread().interrupt();
             throw CliException.failed("The check was interrupted.", e);
         }
-        pollMs = Math.min(POLL_MS_MAX, 2 * pollMs);
+        pollMs = BACKOFF.nextMs(pollMs);
     }
 
     private void show(List<VerifyRow> brokers, List<DamageRow> damage) {

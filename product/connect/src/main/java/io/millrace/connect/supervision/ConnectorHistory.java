@@ -3,6 +3,7 @@ package io.millrace.connect.supervision;
 import io.millrace.protocol.connector.ConnectorReport;
 import io.millrace.protocol.connector.ConnectorReport.Part;
 import io.millrace.protocol.connector.ConnectorVerdict;
+import io.millrace.system.Backoff;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,8 +14,7 @@ import org.apache.kafka.common.TopicPartition;
 
 /** Follows one connector with one configuration, and decides when to restart it. Pure: times come from a monotonic clock. For one thread. */
 final class ConnectorHistory {
-    private static final long BACKOFF_MS_MIN = 2_000;
-    private static final long BACKOFF_MS_MAX = 60_000;
+    private static final Backoff BACKOFF = new Backoff(2_000, 60_000);
 
     /** After this time without a failure, the back-off starts again. */
     private static final long RECOVERED_MS = 300_000;
@@ -37,7 +37,7 @@ final class ConnectorHistory {
     private long changedMs;
     private OptionalLong failedMs = OptionalLong.empty();
     private OptionalLong restartMs = OptionalLong.empty();
-    private long backoffMs = BACKOFF_MS_MIN;
+    private long backoffMs = BACKOFF.firstMs();
     private int restarts;
     private String lastError = "";
     private String repetition = "";
@@ -72,7 +72,7 @@ final class ConnectorHistory {
             return false;
         }
         if (age(failedMs, nowMs) > RECOVERED_MS) {
-            backoffMs = BACKOFF_MS_MIN;
+            backoffMs = BACKOFF.firstMs();
         }
         failedMs = OptionalLong.of(nowMs);
         lastError = failed.get().error();
@@ -102,7 +102,7 @@ final class ConnectorHistory {
             return false;
         }
         restartMs = OptionalLong.empty();
-        backoffMs = Math.min(BACKOFF_MS_MAX, 2 * backoffMs);
+        backoffMs = BACKOFF.nextMs(backoffMs);
         restarts++;
         return true;
     }

@@ -6,6 +6,7 @@ import io.millrace.metadata.ratis.state.QuorumEntryCodec;
 import io.millrace.metadata.ratis.state.QuorumLogState;
 import io.millrace.metadata.ratis.state.QuorumLogState.Outcome;
 import io.millrace.metadata.ratis.state.SubmissionSessions.Session;
+import io.millrace.system.Backoff;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -28,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  * until it is applied here or times out. Its session and sequence ensure that it takes effect only once. Thread-safe.
  */
 final class PendingCommands {
-    private static final long FIRST_BACKOFF_MS = 20;
-    private static final long MAX_BACKOFF_MS = 320;
+    private static final Backoff BACKOFF = new Backoff(20, 320);
     private static final Pending END =
             new Pending(0, QuorumEntry.ANY_TERM, ByteBuffer.allocate(0), 0, new CompletableFuture<>());
 
@@ -103,7 +103,7 @@ final class PendingCommands {
     private void run() {
         try {
             for (Pending next = outgoing.take(); !next.equals(END); next = outgoing.take()) {
-                send(next, FIRST_BACKOFF_MS);
+                send(next, BACKOFF.firstMs());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -142,8 +142,7 @@ final class PendingCommands {
 
     private void retry(Pending next, long backoffMs) {
         if (!timer.isShutdown()) {
-            var _ = timer.schedule(
-                    () -> send(next, Math.min(2 * backoffMs, MAX_BACKOFF_MS)), backoffMs, TimeUnit.MILLISECONDS);
+            var _ = timer.schedule(() -> send(next, BACKOFF.nextMs(backoffMs)), backoffMs, TimeUnit.MILLISECONDS);
         }
     }
 

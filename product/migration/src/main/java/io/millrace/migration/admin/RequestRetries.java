@@ -1,5 +1,6 @@
 package io.millrace.migration.admin;
 
+import io.millrace.system.Backoff;
 import java.time.Duration;
 import java.util.function.Supplier;
 import org.apache.kafka.common.errors.InterruptException;
@@ -8,8 +9,7 @@ import org.apache.kafka.common.errors.RetriableException;
 /** Repeats requests while leaders change, brokers restart or metadata propagates. */
 public final class RequestRetries {
     public static final Duration LIMIT = Duration.ofSeconds(60);
-    private static final long FIRST_BACKOFF_MS = 20;
-    private static final long BACKOFF_MS_MAX = 1000;
+    private static final Backoff BACKOFF = new Backoff(20, 1_000);
 
     private RequestRetries() {}
 
@@ -21,7 +21,7 @@ public final class RequestRetries {
     /** As {@link #call(Supplier)}, with another time limit. */
     public static <T> T call(Duration limit, Supplier<T> request) {
         long startNanos = System.nanoTime();
-        for (long backoffMs = FIRST_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX)) {
+        for (int failures = 0; ; failures++) {
             try {
                 return request.get();
             } catch (RetriableException e) {
@@ -30,7 +30,7 @@ public final class RequestRetries {
                 }
             }
             try {
-                Thread.sleep(backoffMs);
+                Thread.sleep(BACKOFF.delayMs(failures));
             } catch (InterruptedException e) {
                 throw new InterruptException(e);
             }

@@ -7,6 +7,7 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.registry.rest.Routes;
 import io.millrace.security.acl.ClientAccess;
+import io.millrace.system.Backoff;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -17,8 +18,7 @@ import java.util.function.Function;
  * that clients without retries survive a failover. One attempt runs at a time, on any thread.
  */
 final class RoutedRequest {
-    private static final long FIRST_BACKOFF_MS = 10;
-    private static final long BACKOFF_MS_MAX = 250;
+    private static final Backoff BACKOFF = new Backoff(10, 250);
 
     /** The time that the last attempt has. Both together stay below the request timeout of Kafka's clients. */
     private static final long LAST_ATTEMPT_MS = 10_000;
@@ -30,7 +30,7 @@ final class RoutedRequest {
     private final RegistryRequest request;
     private final long startNanos = System.nanoTime();
     private final CompletableFuture<RegistryResponse> result = new CompletableFuture<>();
-    private long backoffMs = FIRST_BACKOFF_MS;
+    private long backoffMs;
     private boolean needsTopic;
 
     RoutedRequest(
@@ -69,9 +69,8 @@ final class RoutedRequest {
             result.complete(response);
             return;
         }
-        long waitMs = backoffMs;
-        backoffMs = Math.min(2 * backoffMs, BACKOFF_MS_MAX);
-        after(waitMs).execute(this::attempt);
+        backoffMs = BACKOFF.nextMs(backoffMs);
+        after(backoffMs).execute(this::attempt);
     }
 
     private static Executor after(long ms) {
@@ -115,13 +114,15 @@ final class RoutedRequest {
 
     /** A leader that has lost power or hangs does not close its connections. */
     private void abandonWhenReplaced(int leader, CompletableFuture<RegistryResponse> response) {
-        var _ = response.copy().orTimeout(BACKOFF_MS_MAX, TimeUnit.MILLISECONDS).whenComplete((_, late) -> {
-            if (late != null && leader(parts.metadata().image()) == leader && !result.isDone()) {
-                abandonWhenReplaced(leader, response);
-            } else if (late != null) {
-                response.complete(replaced(leader));
-            }
-        });
+        var _ = response.copy()
+                .orTimeout(BACKOFF.maxMs(), TimeUnit.MILLISECONDS)
+                .whenComplete((_, late) -> {
+                    if (late != null && leader(parts.metadata().image()) == leader && !result.isDone()) {
+                        abandonWhenReplaced(leader, response);
+                    } else if (late != null) {
+                        response.complete(replaced(leader));
+                    }
+                });
     }
 
     /** A leader that has just been replaced lacks the newest schemas. */

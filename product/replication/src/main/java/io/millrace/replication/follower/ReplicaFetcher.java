@@ -7,6 +7,7 @@ import io.millrace.replication.throttle.ByteRate;
 import io.millrace.replication.throttle.FetchCost;
 import io.millrace.replication.throttle.ReplicationThrottle;
 import io.millrace.storage.LogAppend;
+import io.millrace.system.Backoff;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -253,7 +254,7 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     }
 
     private long backoffMs(int earlierFailures) {
-        return Math.min(config.backoffMs(), BACKOFF_MS_MIN << Math.min(earlierFailures, MANY_FAILURES));
+        return new Backoff(BACKOFF_MS_MIN, config.backoffMs()).delayMs(earlierFailures);
     }
 
     private void schedule(long delayMs, Runnable task) {

@@ -13,6 +13,7 @@ import io.millrace.storage.LogCopy;
 import io.millrace.storage.LogRepairs;
 import io.millrace.storage.LogStore;
 import io.millrace.storage.PartitionLog;
+import io.millrace.system.Backoff;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -37,8 +38,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class DamageRepairs implements MetadataLog.ImageListener {
     private static final Logger LOG = LoggerFactory.getLogger(DamageRepairs.class);
-    private static final long PAUSE_MS_MIN = 100;
-    private static final long PAUSE_MS_MAX = 10_000;
+    private static final Backoff BACKOFF = new Backoff(100, 10_000);
 
     private final Partitions partitions;
     private final int brokerId;
@@ -110,7 +110,7 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
         DamagedReplica repair = Objects.requireNonNull(repairs.merge(
                 partition.id(), fresh, (present, _) -> present.partition().equals(partition) ? present : fresh));
         if (repair.equals(fresh)) {
-            schedule(0, () -> run(fresh, PAUSE_MS_MIN));
+            schedule(0, () -> run(fresh, BACKOFF.firstMs()));
         }
         return repair;
     }
@@ -131,7 +131,7 @@ public final class DamageRepairs implements MetadataLog.ImageListener {
             if (failure != null && !closed) {
                 LOG.info("{}: the repair has failed and is repeated: {}", id.topicPartition(), failure.toString());
             }
-            schedule(pauseMs, () -> run(repair, Math.min(PAUSE_MS_MAX, 2 * pauseMs)));
+            schedule(pauseMs, () -> run(repair, BACKOFF.nextMs(pauseMs)));
         });
     }
 

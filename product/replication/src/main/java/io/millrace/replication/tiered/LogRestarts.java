@@ -7,6 +7,7 @@ import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSnapshot;
 import io.millrace.storage.PartitionLog;
 import io.millrace.storage.Tiering.RemoteRange;
+import io.millrace.system.Backoff;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.Set;
@@ -30,8 +31,7 @@ import org.slf4j.event.Level;
  */
 public final class LogRestarts {
     private static final Logger LOG = LoggerFactory.getLogger(LogRestarts.class);
-    private static final long PAUSE_MS_MIN = 100;
-    private static final long PAUSE_MS_MAX = 5_000;
+    private static final Backoff BACKOFF = new Backoff(100, 5_000);
     private static final long WARNING_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Supplier<Optional<RemoteCopies>> copies;
@@ -140,7 +140,7 @@ public final class LogRestarts {
         }
         if (partition.isBehindRemote()) {
             var _ = restart(partition, leaderEpoch)
-                    .whenComplete((_, _) -> schedule(partition, Math.clamp(2 * pauseMs, PAUSE_MS_MIN, PAUSE_MS_MAX)));
+                    .whenComplete((_, _) -> schedule(partition, BACKOFF.nextMs(pauseMs)));
             return;
         }
         catchingUp.remove(partition);

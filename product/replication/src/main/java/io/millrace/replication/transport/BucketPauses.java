@@ -1,5 +1,6 @@
 package io.millrace.replication.transport;
 
+import io.millrace.system.Backoff;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
@@ -8,15 +9,14 @@ import java.util.concurrent.TimeUnit;
  * each try can delay acknowledgements. Pure. Not thread-safe.
  */
 final class BucketPauses {
-    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final long LONGEST_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final Backoff BACKOFF = new Backoff(500, 30_000);
     private static final int SLOW_REQUESTS_MAX = 5;
 
     /** After so many fast requests in a row, earlier failures are forgotten. */
     private static final int HEALTHY_REQUESTS = 10;
 
     private OptionalLong endNanos = OptionalLong.empty();
-    private long nextNanos = FIRST_NANOS;
+    private long pauseMs;
     private int fastInARow;
     private int slowInARow;
 
@@ -29,7 +29,7 @@ final class BucketPauses {
         fastInARow = wasSlow ? 0 : Math.min(HEALTHY_REQUESTS, fastInARow + 1);
         slowInARow = wasSlow ? Math.min(SLOW_REQUESTS_MAX, slowInARow + 1) : 0;
         if (fastInARow == HEALTHY_REQUESTS) {
-            nextNanos = FIRST_NANOS;
+            pauseMs = 0;
         }
         return slowInARow < SLOW_REQUESTS_MAX;
     }
@@ -38,8 +38,8 @@ final class BucketPauses {
     void failed(long nowNanos) {
         fastInARow = 0;
         if (!isPaused(nowNanos)) {
-            endNanos = OptionalLong.of(nowNanos + nextNanos);
-            nextNanos = Math.min(LONGEST_NANOS, 2 * nextNanos);
+            pauseMs = BACKOFF.nextMs(pauseMs);
+            endNanos = OptionalLong.of(nowNanos + TimeUnit.MILLISECONDS.toNanos(pauseMs));
         }
     }
 }

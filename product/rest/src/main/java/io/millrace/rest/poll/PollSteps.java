@@ -7,6 +7,7 @@ import io.millrace.rest.QueryParameters;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.security.admission.TaskShares;
+import io.millrace.system.Backoff;
 import io.millrace.system.BlockingPool;
 import java.io.IOException;
 import java.util.List;
@@ -30,8 +31,7 @@ public final class PollSteps {
     public static final long PATIENCE_MS = 15_000;
 
     private static final long LOGIN_CHECK_MS = 5_000;
-    private static final long RETRY_MS_MIN = 20;
-    private static final long RETRY_MS_MAX = 1_000;
+    private static final Backoff BACKOFF = new Backoff(20, 1_000);
     private static final long WAIT_MS_MAX = 50_000;
     private static final Pattern WAIT = Pattern.compile("(\\d{1,9})(ms|s|)");
 
@@ -138,7 +138,7 @@ public final class PollSteps {
 
     /** The time until the next attempt after a failure. It doubles with each call. */
     public long backOffMs() {
-        retryMs = Math.clamp(2 * retryMs, RETRY_MS_MIN, RETRY_MS_MAX);
+        retryMs = BACKOFF.nextMs(retryMs);
         return retryMs;
     }
 

@@ -3,6 +3,7 @@ package io.millrace.security.sasl;
 import com.google.common.base.Strings;
 import io.millrace.metadata.config.UrlSecrets;
 import io.millrace.security.oidc.ProviderTrust;
+import io.millrace.system.Backoff;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
@@ -99,15 +100,15 @@ final class ProviderKeys implements SigningKeys {
 
     private void readUntilClosed() {
         long delayMs = 0;
-        long backoffMs = Math.max(1, timing.backoffMs());
+        var backoff = new Backoff(Math.max(1, timing.backoffMs()), Math.max(1, timing.backoffMsMax()));
+        int failures = 0;
         try {
             while (true) {
                 CompletableFuture<Boolean> result = awaitTurn(delayMs);
                 boolean succeeded = read();
                 result.complete(succeeded);
-                delayMs = succeeded ? Math.max(timing.refreshMs(), timing.pauseMs()) : backoffMs;
-                backoffMs =
-                        Math.max(1, succeeded ? timing.backoffMs() : Math.min(2 * backoffMs, timing.backoffMsMax()));
+                failures = succeeded ? 0 : failures + 1;
+                delayMs = succeeded ? Math.max(timing.refreshMs(), timing.pauseMs()) : backoff.delayMs(failures - 1);
             }
         } catch (InterruptedException closed) {
             Thread.currentThread().interrupt();

@@ -1,5 +1,7 @@
 package io.millrace.coordinator.share.delivery;
 
+import io.millrace.system.Backoff;
+
 /**
  * The reasons for which records of a share group wait although members ask for records.
  *
@@ -25,7 +27,6 @@ public record WaitPolicy(long backoffMs, long backoffMaxMs, long delayMs, boolea
     public long waitMs(int deliveries) {
         return deliveries == 0
                 ? delayMs
-                : (long) Math.min(
-                        Math.scalb((double) backoffMs, deliveries - 1), (double) Math.max(backoffMs, backoffMaxMs));
+                : new Backoff(backoffMs, Math.max(backoffMs, backoffMaxMs)).delayMs(deliveries - 1);
     }
 }

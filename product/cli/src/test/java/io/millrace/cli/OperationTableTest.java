@@ -166,6 +166,7 @@ class OperationTableTest {
         Map<String, Object> fields = new HashMap<>(
                 Map.of("topic", "t", "group", "g", "name", "back", "argument", "t:0:0", "groups", List.of("g")));
         fields.put("prefix", "t");
+        fields.put("targets", List.of(Map.of("topic", "t", "replicas", List.of(0))));
         fields.put("link", Map.of("phase", "FOLLOWING"));
         if (name.toLowerCase(Locale.ROOT).contains("delete")) {
             fields.put("topicId", create("gone").toString());

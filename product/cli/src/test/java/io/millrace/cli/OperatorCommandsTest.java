@@ -156,12 +156,12 @@ class OperatorCommandsTest {
     @Test
     void listsResetsAsChangesButNotCommitsOfConsumers() {
         try (var consumer = new KafkaConsumer<>(
-                Map.of("bootstrap.servers", address, "group.id", "listed"),
+                Map.of("bootstrap.servers", address, "group.id", "listed", "client.id", "millrace-group-reset"),
                 new StringDeserializer(),
                 new StringDeserializer())) {
             consumer.commitSync(Map.of(new TopicPartition("orders", 0), new OffsetAndMetadata(1)));
         }
-        commands.run("group reset listed --from 3");
+        commands.run("group reset listed --from 3 -X client.id=mine");
 
         eventually(() -> assertThat(commands.run("cluster changes").lines().filter(line -> line.contains("listed")))
                 .isNotEmpty()

@@ -57,9 +57,9 @@ public final class StandbyMarks {
                 .store(limits.stream().map(String::valueOf).collect(Collectors.joining(",")));
     }
 
-    /** Returns the reason why a client cannot change a topic, if it is a copy. Only the standby's own client follows the primary's changes. */
-    public static Optional<String> refusalToChange(ClusterImage image, String topic, String clientId) {
-        return of(image, topic).isReadOnly() && !clientId.equals(StandbyLink.CLIENT_ID)
+    /** Returns the reason why a client cannot change a topic, if it is a copy. Only brokers change a copy. */
+    public static Optional<String> refusalToChange(ClusterImage image, String topic) {
+        return of(image, topic).isReadOnly()
                 ? Optional.of("The topic " + topic + " is a copy in this standby. Change it on the primary.")
                 : Optional.empty();
     }

@@ -200,7 +200,7 @@ final class BrokerStartup {
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
         jobs.askWith(brokers.requests());
         sweepDeletedTopics(metadata, storage, activity);
-        metadata.log().subscribe(opened.add(standby));
+        opened.add(standby).start(brokers.local(), operations.asBroker());
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
         HttpBudgets budgets = HttpSetup.budgets(network, storage);
         Optional<InetSocketAddress> metricsAddress = monitoring.startMetrics(

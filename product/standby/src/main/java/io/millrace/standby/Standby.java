@@ -8,14 +8,18 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.replication.Replicas;
+import io.millrace.standby.director.CopyChanges;
 import io.millrace.standby.director.Director;
 import io.millrace.standby.operation.CountCopyOperation;
 import io.millrace.standby.operation.CreateStandbyOperation;
 import io.millrace.standby.operation.DescribePrimaryOperation;
 import io.millrace.standby.operation.DescribeStandbyOperation;
 import io.millrace.standby.operation.PromoteStandbyOperation;
+import io.millrace.standby.operation.PurgeCopyOperation;
 import io.millrace.standby.operation.ReadFinishedJobsOperation;
 import io.millrace.standby.records.LeaderCopies;
 import java.util.List;
@@ -23,7 +27,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Starts and ends this broker's work for the link in the metadata. Without a link it has no thread and no connection. Safe for any thread. */
-public final class Standby implements MetadataLog.ImageListener, AutoCloseable {
+public final class Standby implements AutoCloseable {
     private final int brokerId;
     private final MetadataLog metadata;
     private final EffectiveConfig config;
@@ -49,13 +53,22 @@ public final class Standby implements MetadataLog.ImageListener, AutoCloseable {
                 new PromoteStandbyOperation(metadata),
                 new DescribePrimaryOperation(metadata),
                 new CountCopyOperation(metadata),
+                new PurgeCopyOperation(metadata, replicas),
                 new ReadFinishedJobsOperation(metadata, queues),
                 new DescribeStandbyOperation(this::localStatus));
     }
 
-    /** Must receive the images after the replicas. */
-    @Override
-    public synchronized void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
+    /**
+     * Begins to follow the metadata. The replicas must have subscribed to it before.
+     *
+     * @param local the handlers of this broker, and {@code operations} its operations, both with the identity of a broker
+     */
+    public void start(BrokerRequests local, OperationClient operations) {
+        var changes = new CopyChanges(brokerId, local, operations);
+        metadata.subscribe((_, after, delta) -> follow(after, delta, changes));
+    }
+
+    private synchronized void follow(ClusterImage after, ImageDelta delta, CopyChanges changes) {
         Optional<StandbyLink> next = isClosed ? Optional.empty() : StandbyMarks.link(after);
         if (!continues(next)) {
             end();
@@ -71,7 +84,7 @@ public final class Standby implements MetadataLog.ImageListener, AutoCloseable {
             director.ifPresent(Director::close);
             director = Optional.empty();
         } else if (director.isEmpty()) {
-            director = next.map(present -> new Director(present, metadata, config, queues));
+            director = next.map(present -> new Director(present, metadata, config, queues, changes));
         }
         if (!delta.topics().isEmpty()) {
             copies.ifPresent(LeaderCopies::partitionsChanged);

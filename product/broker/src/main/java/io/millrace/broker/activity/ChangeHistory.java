@@ -64,6 +64,10 @@ public final class ChangeHistory implements ChangeSink {
 
     @Override
     public void changed(ClientAccess client, String kind, String name, String change) {
+        if (client.isBroker()) {
+            add(ObservedChanges.row(kind, name, change));
+            return;
+        }
         add(new ChangeRow(
                 System.currentTimeMillis(),
                 kind,

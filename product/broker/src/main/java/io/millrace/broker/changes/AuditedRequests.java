@@ -6,7 +6,6 @@ import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.audit.ChangeSink;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.protocol.released.ReleasedClientIds;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
@@ -95,7 +94,7 @@ public final class AuditedRequests<Q extends ApiMessage> extends ForwardingHandl
         });
     }
 
-    /** A client cannot hide a reset by the choice of its client id. */
+    /** Kafka's tools reset offsets with the same request as a consumer that assigns its partitions itself. */
     private static void auditCommit(RequestContext context, String group, @Nullable ApiMessage response) {
         if (response instanceof OffsetCommitResponseData result
                 && result.topics().stream()
@@ -108,7 +107,7 @@ public final class AuditedRequests<Q extends ApiMessage> extends ForwardingHandl
     /** False for dry runs, and for the ordinary work of consumers and brokers. */
     private static boolean isChange(RequestContext context, ApiMessage request) {
         return switch (request) {
-            case OffsetCommitRequestData commit -> ReleasedClientIds.isReset(commit, context.clientId());
+            case OffsetCommitRequestData _ -> false;
             case WriteTxnMarkersRequestData _ -> !context.mayBeBroker();
             case CreateTopicsRequestData data -> !data.validateOnly();
             case CreatePartitionsRequestData data -> !data.validateOnly();

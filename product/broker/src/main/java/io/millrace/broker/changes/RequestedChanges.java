@@ -39,8 +39,6 @@ import org.apache.kafka.common.message.DeleteTopicsResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ExpireDelegationTokenResponseData;
 import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteResponseData;
 import org.apache.kafka.common.message.RemoveRaftVoterRequestData;
@@ -103,7 +101,6 @@ final class RequestedChanges {
                                 DELETED));
             case DeleteGroupsResponseData data ->
                 data.results().forEach(each -> add(each.errorCode(), "group", each.groupId(), DELETED));
-            case OffsetCommitResponseData data -> resets().describe((OffsetCommitRequestData) request, data);
             case AlterShareGroupOffsetsResponseData data ->
                 resets().describe((AlterShareGroupOffsetsRequestData) request, data);
             case DeleteRecordsResponseData data -> data.topics().forEach(this::purge);
@@ -176,7 +173,7 @@ final class RequestedChanges {
     }
 
     private RequestedResets resets() {
-        return new RequestedResets(before, (kind, name, change) -> add(Errors.NONE.code(), kind, name, change));
+        return new RequestedResets((group, change) -> add(Errors.NONE.code(), "group", group, change));
     }
 
     private static boolean isOk(short error) {

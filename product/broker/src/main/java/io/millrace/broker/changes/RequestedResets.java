@@ -1,11 +1,10 @@
 package io.millrace.broker.changes;
 
-import io.millrace.metadata.ClusterImage;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.OffsetCommitRequestData;
@@ -16,22 +15,19 @@ import org.apache.kafka.common.protocol.Errors;
 final class RequestedResets {
     private final Map<TopicPartition, Long> requested = new HashMap<>();
     private final Map<String, Map<Integer, String>> accepted = new TreeMap<>();
-    private final ClusterImage image;
-    private final RequestedChanges.Sink sink;
+    private final BiConsumer<String, String> sink;
 
-    RequestedResets(ClusterImage image, RequestedChanges.Sink sink) {
-        this.image = image;
+    /** @param sink gets the group, and a line for each topic */
+    RequestedResets(BiConsumer<String, String> sink) {
         this.sink = sink;
     }
 
     void describe(OffsetCommitRequestData request, OffsetCommitResponseData response) {
         for (var topic : request.topics()) {
-            String name = name(topic.topicId(), topic.name());
-            topic.partitions().forEach(each -> request(name, each.partitionIndex(), each.committedOffset()));
+            topic.partitions().forEach(each -> request(topic.name(), each.partitionIndex(), each.committedOffset()));
         }
         for (var topic : response.topics()) {
-            String name = name(topic.topicId(), topic.name());
-            topic.partitions().forEach(each -> answer(name, each.partitionIndex(), each.errorCode()));
+            topic.partitions().forEach(each -> answer(topic.name(), each.partitionIndex(), each.errorCode()));
         }
         report(request.groupId());
     }
@@ -48,11 +44,6 @@ final class RequestedResets {
         }
     }
 
-    /** OffsetCommit has topic ids from version 10 on, and names before. */
-    private String name(Uuid id, String name) {
-        return image.topicNames().getOrDefault(id, name);
-    }
-
     private void request(String topic, int partition, long offset) {
         requested.put(new TopicPartition(topic, partition), offset);
     }
@@ -66,7 +57,6 @@ final class RequestedResets {
     }
 
     private void report(String group) {
-        accepted.forEach(
-                (_, offsets) -> sink.changed("group", group, "offsets reset: " + String.join(", ", offsets.values())));
+        accepted.forEach((_, offsets) -> sink.accept(group, "offsets reset: " + String.join(", ", offsets.values())));
     }
 }

@@ -1,10 +1,15 @@
 package io.millrace.broker.lag;
 
+import io.millrace.protocol.operation.GroupReset;
+import io.millrace.protocol.operation.OperationClient;
+import io.millrace.protocol.operation.OperationReply;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.message.AlterShareGroupOffsetsRequestData;
@@ -14,9 +19,6 @@ import org.apache.kafka.common.message.AlterShareGroupOffsetsResponseData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsRequestData.DeleteShareGroupOffsetsRequestTopic;
 import org.apache.kafka.common.message.DeleteShareGroupOffsetsResponseData;
-import org.apache.kafka.common.message.OffsetCommitRequestData;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestPartition;
-import org.apache.kafka.common.message.OffsetCommitRequestData.OffsetCommitRequestTopic;
 import org.apache.kafka.common.message.OffsetCommitResponseData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData;
 import org.apache.kafka.common.message.OffsetDeleteRequestData.OffsetDeleteRequestPartition;
@@ -33,32 +35,38 @@ import org.jspecify.annotations.Nullable;
  */
 public record OffsetWriter(Coordinator coordinator, String group, boolean isShare) {
     private static final short FIRST_VERSION = 0;
-    /** The last version with topic names. */
-    private static final short COMMIT_VERSION = 9;
-
     /** Sends requests to the coordinator of the group, in the name of the user. */
     public interface Coordinator {
         <T extends ApiMessage> T send(short version, ApiMessage request, T response) throws IOException;
+
+        /** Returns a client of the same user, once the group has a coordinator. */
+        OperationClient operations();
     }
 
     public record Position(long offset, String metadata) {}
 
     /** Sets where the group continues. It must have no members. A share group ignores the metadata. */
     public ApiError set(Map<TopicPartition, Position> offsets) throws IOException {
-        return isShare ? setStarts(offsets) : commit(offsets);
+        return isShare ? setStarts(offsets) : reset(offsets);
     }
 
-    private ApiError commit(Map<TopicPartition, Position> offsets) throws IOException {
-        Map<String, OffsetCommitRequestTopic> topics = new HashMap<>();
+    private ApiError reset(Map<TopicPartition, Position> offsets) throws IOException {
+        List<GroupReset.Offset> all = new ArrayList<>();
         offsets.forEach(
-                (id, at) -> topics.computeIfAbsent(id.topic(), name -> new OffsetCommitRequestTopic().setName(name))
-                        .partitions()
-                        .add(new OffsetCommitRequestPartition()
-                                .setPartitionIndex(id.partition())
-                                .setCommittedOffset(at.offset())
-                                .setCommittedMetadata(at.metadata())));
-        var request = new OffsetCommitRequestData().setGroupId(group).setTopics(List.copyOf(topics.values()));
-        var response = coordinator.send(COMMIT_VERSION, request, new OffsetCommitResponseData());
+                (id, at) -> all.add(new GroupReset.Offset(id.topic(), id.partition(), at.offset(), at.metadata())));
+        var reset = new GroupReset(group, all);
+        Optional<OperationReply> reply = coordinator.operations().exchange(GroupReset.TYPE.call(reset, false));
+        return switch (reply.map(OperationReply::error).orElse(Errors.UNSUPPORTED_VERSION)) {
+            case UNSUPPORTED_VERSION -> commit(reset);
+            case BROKER_NOT_AVAILABLE -> new ApiError(Errors.COORDINATOR_NOT_AVAILABLE);
+            default ->
+                error(reply.orElseThrow().error().code(), reply.orElseThrow().errorMessage());
+        };
+    }
+
+    /** For a coordinator without the operation, such as Apache Kafka. */
+    private ApiError commit(GroupReset reset) throws IOException {
+        var response = coordinator.send(GroupReset.COMMIT_VERSION, reset.toCommit(), new OffsetCommitResponseData());
         return first(
                 ApiError.NONE,
                 response.topics().stream()

@@ -14,7 +14,6 @@ import io.millrace.metadata.move.MoveRequest.Progress;
 import io.millrace.metadata.move.MoveRequest.State;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationType.Empty;
-import io.millrace.protocol.released.ReleasedClientIds;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,10 +47,6 @@ abstract class ReassignmentCommand extends AdminCommand {
     Integer throttleMib;
 
     private long lastProgressMs;
-
-    ReassignmentCommand() {
-        client.requireClientId(ReleasedClientIds.PLANNED_MOVES);
-    }
 
     void requireValidOptions() {
         if (atOnce < 1) {

@@ -2,9 +2,11 @@ package io.millrace.cli.cluster;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.broker.api.topics.ReassignOperation;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.move.MoveRequest.Progress;
 import io.millrace.metadata.move.MoveRequest.State;
+import io.millrace.migration.records.ClusterAdmin;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -126,9 +128,21 @@ record ReassignmentRun(Admin admin) {
         if (moves.isEmpty()) {
             return;
         }
+        throttle.add(moves);
+        var request = new ReassignOperation.Request(moves.stream()
+                .map(move -> new ReassignOperation.Target(
+                        move.partition().topic(), move.partition().partition(), move.replicas()))
+                .toList());
+        if (ClusterAdmin.operations(admin).find(ReassignOperation.TYPE, request).isEmpty()) {
+            startInApacheKafka(moves);
+        }
+        // Again: before the moves started, another command may have removed these throttles as stale.
+        throttle.add(moves);
+    }
+
+    private void startInApacheKafka(List<ReplicaMove> moves) {
         Map<TopicPartition, Optional<NewPartitionReassignment>> targets = new HashMap<>();
         moves.forEach(move -> targets.put(partition(move), Optional.of(new NewPartitionReassignment(move.replicas()))));
-        throttle.add(moves);
         admin.alterPartitionReassignments(targets).values().forEach((partition, started) -> {
             try {
                 await(started);
@@ -136,8 +150,6 @@ record ReassignmentRun(Admin admin) {
                 // The topic was deleted. The next poll does not find the partition, so its move counts as finished.
             }
         });
-        // Again: before the moves started, another command may have removed these throttles as stale.
-        throttle.add(moves);
     }
 
     private Map<TopicPartition, PartitionReassignment> list() {

@@ -7,7 +7,6 @@ import io.millrace.metadata.balance.PlacedPartition;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.balance.UsableBroker;
 import io.millrace.metadata.move.MovePlan;
-import io.millrace.protocol.released.ReleasedClientIds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -111,7 +110,8 @@ public final class ReplicationFactorChange {
         }
         progress.accept(
                 ReassignmentCommand.summary(moves) + ". If you interrupt the command, run it again for the rest.");
-        client.requireClientId(ReleasedClientIds.PLANNED_MOVES);
+        // A broker of version 1.2 lacks ReassignOperation, and pins the partitions for any other client id.
+        client.useClientId("millrace-cluster-moves");
         try (Admin admin = client.admin();
                 var throttle = new ReassignmentThrottle(
                         admin, throttleMib == null ? MovePlan.DEFAULT_RATE : (long) throttleMib << 20)) {

@@ -83,8 +83,6 @@ public final class ClientOptions {
     @Option(names = "--verbose", description = "Show warnings of Kafka's client, and stack traces.")
     boolean verbose;
 
-    private Optional<String> requiredClientId = Optional.empty();
-
     /** Set with the settings, if they come from a context that {@code millrace login} has made, and nothing replaces its login. */
     private @Nullable SavedLogin login;
 
@@ -160,11 +158,6 @@ public final class ClientOptions {
         clientId = id;
     }
 
-    /** Sets a client id on which the broker's behaviour depends. It replaces one that the user has set. */
-    public void requireClientId(String id) {
-        requiredClientId = Optional.of(id);
-    }
-
     /** @throws CliException if {@code --timeout} is out of range */
     public int timeoutMs() {
         if (timeoutSeconds < 1 || timeoutSeconds > MAX_TIMEOUT_SECONDS) {
@@ -218,7 +211,6 @@ public final class ClientOptions {
             }
         });
         config.putAll(properties);
-        requiredClientId.ifPresent(id -> config.put(CommonClientConfigs.CLIENT_ID_CONFIG, id));
         OAuthLocations.allow(config);
         return config;
     }

@@ -4,8 +4,11 @@ import io.millrace.broker.lag.OffsetWriter;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.MetadataProbe;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.operation.OperationClient;
 import java.io.IOException;
 import java.time.Duration;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -20,14 +23,14 @@ import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.FindCoordinatorResponse;
 
 /** Carries the requests of an {@link OffsetWriter} from a command to the coordinator of a group. */
-record CoordinatorClient(MetadataProbe probe, String group) implements OffsetWriter.Coordinator {
+record CoordinatorClient(MetadataProbe probe, Admin admin, String group) implements OffsetWriter.Coordinator {
     interface Change {
         ApiError apply(OffsetWriter writer) throws IOException;
     }
 
     /** Makes the change, and repeats it while the coordinator moves or loads. Throws its error. */
-    static void change(ClientOptions client, String group, boolean isShare, Change change) {
-        var writer = new OffsetWriter(new CoordinatorClient(new MetadataProbe(client), group), group, isShare);
+    static void change(ClientOptions client, Admin admin, String group, boolean isShare, Change change) {
+        var writer = new OffsetWriter(new CoordinatorClient(new MetadataProbe(client), admin, group), group, isShare);
         RequestRetries.call(Duration.ofMillis(client.timeoutMs()), () -> {
             try {
                 ApiError error = change.apply(writer);
@@ -55,6 +58,13 @@ record CoordinatorClient(MetadataProbe probe, String group) implements OffsetWri
         Node node = find();
         response.read(MessageUtil.toByteBufferAccessor(probe.ask(node.host(), node.port(), builder), version), version);
         return response;
+    }
+
+    /** The search for the coordinator creates the topic of the offsets in a new cluster. */
+    @Override
+    public OperationClient operations() {
+        var _ = find();
+        return ClusterAdmin.operations(admin);
     }
 
     private Node find() {

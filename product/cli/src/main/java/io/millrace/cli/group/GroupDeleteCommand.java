@@ -74,7 +74,8 @@ final class GroupDeleteCommand extends AdminCommand {
                 confirmation,
                 () -> "This deletes these offsets of group " + group + ":\n\n" + table(offsets)
                         + GroupMembersNote.of(admin, group))) {
-            CoordinatorClient.change(client, group, found.isShare(), writer -> writer.delete(name, offsets.keySet()));
+            CoordinatorClient.change(
+                    client, admin, group, found.isShare(), writer -> writer.delete(name, offsets.keySet()));
             printResult(
                     "Deleted the offsets of group " + group + " in topic " + name + '.',
                     "group",

@@ -12,7 +12,6 @@ import io.millrace.cli.output.Table;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.GroupLagReader;
 import io.millrace.cli.report.LogOffsets;
-import io.millrace.protocol.released.ReleasedClientIds;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -87,7 +86,7 @@ final class GroupResetCommand extends AdminCommand {
     Confirmation confirmation = new Confirmation();
 
     GroupResetCommand() {
-        client.useClientId(ReleasedClientIds.GROUP_RESET);
+        client.useClientId("millrace-group-reset");
     }
 
     @Override
@@ -118,7 +117,7 @@ final class GroupResetCommand extends AdminCommand {
             Map<TopicPartition, OffsetWriter.Position> committed = new HashMap<>();
             offsets.forEach((partition, offset) ->
                     committed.put(partition, new OffsetWriter.Position(offset, metadata.getOrDefault(partition, ""))));
-            CoordinatorClient.change(client, group, isShareGroup, writer -> writer.set(committed));
+            CoordinatorClient.change(client, admin, group, isShareGroup, writer -> writer.set(committed));
         }
         print(offsets, before);
     }

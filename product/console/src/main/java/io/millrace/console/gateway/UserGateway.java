@@ -25,7 +25,6 @@ import io.millrace.network.user.UserRequests;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.TokenPrincipal;
 import io.millrace.protocol.operation.OperationClient;
-import io.millrace.protocol.released.ReleasedClientIds;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
 import io.millrace.security.acl.SubjectAcls;
@@ -64,6 +63,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
  * port on the broker that serves them. Metadata and reports are read as the broker, and filtered by the user's ACLs.
  */
 public final class UserGateway implements ConsoleView {
+    private static final String CLIENT_ID = "console";
     private static final int DOWNLOAD_WAIT_MS = 8_000;
 
     private final ConsoleSources sources;
@@ -92,10 +92,7 @@ public final class UserGateway implements ConsoleView {
         this.sources = sources;
         this.memory = memory;
         this.requests = new UserRequests(
-                sources.broker(),
-                new ForwardedUser(principal, address, ReleasedClientIds.CONSOLE),
-                blocking,
-                eventLoop);
+                sources.broker(), new ForwardedUser(principal, address, CLIENT_ID), blocking, eventLoop);
         this.access = requests.access();
         this.groups = new GroupReports(sources, access);
     }

@@ -3,6 +3,7 @@ package io.millrace.console.groups;
 import io.millrace.broker.lag.OffsetWriter;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.protocol.operation.OperationClient;
 import java.io.IOException;
 import java.util.List;
 import org.apache.kafka.common.message.FindCoordinatorRequestData;
@@ -31,6 +32,11 @@ final class GroupCoordinators {
             @Override
             public <T extends ApiMessage> T send(short version, ApiMessage request, T response) throws IOException {
                 return view.send(broker, version, request, response);
+            }
+
+            @Override
+            public OperationClient operations() {
+                return view.operations();
             }
         };
         return new OffsetWriter(coordinator, group, isShare);

@@ -22,9 +22,6 @@ public record StandbyLink(
         long keepMs,
         boolean rewinds,
         Phase phase) {
-    /** The client id with which the brokers of a standby copy. It tells them from an administrator's mistake, and grants nothing. */
-    public static final String CLIENT_ID = "millrace-standby";
-
     /** In their order. A promotion goes through SWITCHING and STOPPED, or through FORCED. */
     public enum Phase {
         FOLLOWING,

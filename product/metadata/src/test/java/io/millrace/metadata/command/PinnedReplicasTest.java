@@ -20,7 +20,6 @@ import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.config.StaticConfig;
 import io.millrace.metadata.controller.MissingReplicaPlacement;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
-import io.millrace.protocol.released.ReleasedClientIds;
 import java.nio.ByteBuffer;
 import java.util.Collections;
 import java.util.List;
@@ -84,15 +83,13 @@ class PinnedReplicasTest {
     }
 
     @Test
-    void pinsNothingBelowItsFeatureLevelOrForPlansOfTheCommandLine() {
+    void pinsNothingBelowItsFeatureLevel() {
         create(FeatureLevel.ACCESS);
         assertThat(PinnedReplicas.areKept(image)).isFalse();
 
         image = ClusterImage.EMPTY;
         create(FeatureLevel.SELF_REPAIR);
         assertThat(PinnedReplicas.areKept(image)).isTrue();
-        assertThat(ReleasedClientIds.isPlannedMove("console")).isFalse();
-        assertThat(ReleasedClientIds.isPlannedMove("millrace-cluster-moves")).isTrue();
     }
 
     @Test

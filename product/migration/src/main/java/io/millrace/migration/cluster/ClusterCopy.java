@@ -1,6 +1,5 @@
 package io.millrace.migration.cluster;
 
-import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.RequestRetries;
@@ -22,7 +21,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.PolicyViolationException;
@@ -36,6 +34,7 @@ public final class ClusterCopy {
     private final boolean verifyAll;
     private final PartitionWorkers workers;
     private final TransferWarnings warnings;
+    private final TopicChanges changes;
     private final TopicCopy topics;
     private final GroupCopy groups;
     private final OffsetRenewal renewal;
@@ -70,7 +69,8 @@ public final class ClusterCopy {
         this.workers = workers;
         this.warnings = warnings;
         this.policies = new PolicyCopy(target.admin(), settings.passwords(), warnings);
-        this.topics = new TopicCopy(target.admin(), settings.replicas(), warnings);
+        this.changes = settings.changes().orElseGet(() -> new AdminTopicChanges(target.admin()));
+        this.topics = new TopicCopy(target.admin(), changes, settings.replicas(), warnings);
         this.groups = new GroupCopy(target.admin(), warnings);
         this.renewal = new OffsetRenewal(target.admin(), warnings);
         this.connectors = new ConnectorCopy(source, target, warnings);
@@ -269,12 +269,10 @@ public final class ClusterCopy {
         for (PartitionRange range : ranges) {
             TopicPartition partition = range.partition();
             if (range.start() > startOffsets.getOrDefault(partition, 0L)) {
-                var request = Map.of(partition, RecordsToDelete.beforeOffset(range.start()));
                 try {
-                    RequestRetries.call(() -> await(target.admin()
-                            .deleteRecords(request)
-                            .lowWatermarks()
-                            .get(partition)));
+                    if (!RequestRetries.call(() -> changes.deleteRecords(partition, range.start()))) {
+                        continue;
+                    }
                 } catch (PolicyViolationException e) {
                     warnings.add(
                             "Topic " + partition.topic()

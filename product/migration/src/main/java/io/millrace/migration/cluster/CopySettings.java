@@ -10,9 +10,19 @@ import java.util.Optional;
  * @param passwords of the SCRAM users to copy, by user
  * @param verifiesAll whether the verification compares all records, or the last batch of each partition
  * @param copiesSchemas false leaves the schema registry of the target alone
+ * @param changes replaces Kafka's admin client for a target whose topics clients cannot change
  */
 public record CopySettings(
-        Optional<Short> replicas, Map<String, String> passwords, boolean verifiesAll, boolean copiesSchemas) {
+        Optional<Short> replicas,
+        Map<String, String> passwords,
+        boolean verifiesAll,
+        boolean copiesSchemas,
+        Optional<TopicChanges> changes) {
+    public CopySettings(
+            Optional<Short> replicas, Map<String, String> passwords, boolean verifiesAll, boolean copiesSchemas) {
+        this(replicas, passwords, verifiesAll, copiesSchemas, Optional.empty());
+    }
+
     @Override
     public String toString() {
         return "CopySettings[replicas=" + replicas + ", users=" + passwords.keySet() + ", verifiesAll=" + verifiesAll

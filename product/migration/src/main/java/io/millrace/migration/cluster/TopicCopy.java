@@ -25,7 +25,6 @@ import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.TopicPartition;
@@ -41,6 +40,7 @@ final class TopicCopy {
     private static final String TIERED = TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG;
 
     private final Admin admin;
+    private final TopicChanges target;
     private final Optional<Short> replicas;
     private final TransferWarnings warnings;
     private final Config defaults;
@@ -51,8 +51,9 @@ final class TopicCopy {
     private final Map<Map<String, String>, Boolean> accepted = new HashMap<>();
 
     /** @throws MigrationException if the target is not Millrace */
-    TopicCopy(Admin admin, Optional<Short> replicas, TransferWarnings warnings) {
+    TopicCopy(Admin admin, TopicChanges target, Optional<Short> replicas, TransferWarnings warnings) {
         this.admin = admin;
+        this.target = target;
         this.replicas = replicas;
         this.warnings = warnings;
         this.defaults = probe(Map.of());
@@ -226,8 +227,7 @@ final class TopicCopy {
                             + " in the source, so keys would change their partitions. Delete it in the target, or leave it out with --exclude.");
         }
         if (partitions < topic.partitions()) {
-            await(admin.createPartitions(Map.of(topic.name(), NewPartitions.increaseTo(topic.partitions())))
-                    .all());
+            target.increasePartitions(topic.name(), topic.partitions());
         }
     }
 
@@ -249,7 +249,7 @@ final class TopicCopy {
         values.putAll(origin);
         values.forEach((key, value) -> changes.add(set(key, value)));
         if (!changes.isEmpty()) {
-            await(admin.incrementalAlterConfigs(Map.of(resource, changes)).all());
+            target.alterConfig(topic.name(), changes);
         }
     }
 

@@ -52,7 +52,8 @@ class TopicCopyTest {
                 Map.of("confluent.value.schema.validation", "true", "retention.ms", "5"),
                 Map.of());
 
-        assertThat(new TopicCopy(olderTarget(), Optional.empty(), warnings).missingValues(topic, DEFAULTS))
+        assertThat(new TopicCopy(olderTarget(), new AdminTopicChanges(olderTarget()), Optional.empty(), warnings)
+                        .missingValues(topic, DEFAULTS))
                 .containsOnlyKeys("retention.ms");
         assertThat(warnings.all())
                 .singleElement()

@@ -58,6 +58,7 @@ final class Clusters implements AutoCloseable {
     final MetadataLog metadata;
     final ShareStateStore queues;
     private final StandbyLink link;
+    private final CopyChanges changes;
     private @Nullable ClusterLogs primary;
     private @Nullable ClusterLogs own;
 
@@ -74,7 +75,8 @@ final class Clusters implements AutoCloseable {
 
     final TransferWarnings warnings = new TransferWarnings(listener);
 
-    Clusters(StandbyLink link, MetadataLog metadata, ShareStateStore queues) {
+    Clusters(StandbyLink link, MetadataLog metadata, ShareStateStore queues, CopyChanges changes) {
+        this.changes = changes;
         this.queues = queues;
         this.link = link;
         this.metadata = metadata;
@@ -118,7 +120,7 @@ final class Clusters implements AutoCloseable {
                 source,
                 link.primaryId(),
                 own(),
-                new CopySettings(Optional.empty(), Map.of(), false, true),
+                new CopySettings(Optional.empty(), Map.of(), false, true, Optional.of(changes)),
                 new PartitionWorkers(listener),
                 StoppedTopics.never(),
                 warnings);

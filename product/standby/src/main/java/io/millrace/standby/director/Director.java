@@ -35,6 +35,7 @@ public final class Director implements AutoCloseable {
     private final MetadataLog metadata;
     private final EffectiveConfig config;
     private final ShareStateStore queues;
+    private final CopyChanges changes;
     private final Thread thread;
     private volatile Result result =
             new Result(false, StandbyStatus.UNKNOWN, List.of(), List.of(), "", System.nanoTime());
@@ -54,7 +55,13 @@ public final class Director implements AutoCloseable {
             String failure,
             long succeededNanos) {}
 
-    public Director(StandbyLink link, MetadataLog metadata, EffectiveConfig config, ShareStateStore queues) {
+    public Director(
+            StandbyLink link,
+            MetadataLog metadata,
+            EffectiveConfig config,
+            ShareStateStore queues,
+            CopyChanges changes) {
+        this.changes = changes;
         this.queues = queues;
         this.first = link;
         this.metadata = metadata;
@@ -90,7 +97,7 @@ public final class Director implements AutoCloseable {
     }
 
     private void run() {
-        try (var clusters = new Clusters(first, metadata, queues)) {
+        try (var clusters = new Clusters(first, metadata, queues, changes)) {
             while (!isClosed) {
                 Optional<StandbyLink> link = StandbyMarks.link(metadata.image());
                 String failure = link.map(present -> attempt(clusters, present)).orElse("");

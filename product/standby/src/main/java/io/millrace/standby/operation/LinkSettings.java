@@ -1,6 +1,5 @@
 package io.millrace.standby.operation;
 
-import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.records.ClusterLogs;
 import java.util.HashMap;
 import java.util.Map;
@@ -71,7 +70,7 @@ public final class LinkSettings {
     /** Looks up the names of the bootstrap servers. */
     public static ClusterLogs connect(Map<String, String> settings) {
         Map<String, Object> all = new HashMap<>(settings);
-        all.put(CommonClientConfigs.CLIENT_ID_CONFIG, StandbyLink.CLIENT_ID);
+        all.put(CommonClientConfigs.CLIENT_ID_CONFIG, "millrace-standby");
         all.put(CommonClientConfigs.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
         all.put(CommonClientConfigs.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MS);
         all.put(CommonClientConfigs.METRIC_REPORTER_CLASSES_CONFIG, "");

@@ -94,7 +94,8 @@ public record ConfigChanges(
         if (planned.resource().type() == ConfigResource.Type.TOPIC
                 && !Stream.concat(planned.set().keySet().stream(), planned.remove().stream())
                         .allMatch(key -> key.endsWith(".replicas"))) {
-            StandbyMarks.refusalToChange(image, change.id().name(), context.clientId())
+            StandbyMarks.refusalToChange(image, change.id().name())
+                    .filter(_ -> !context.access().isBroker())
                     .ifPresent(reason -> {
                         throw new PolicyViolationException(reason);
                     });

@@ -24,11 +24,17 @@ public record OffsetCommitHandler(MetadataLog metadata, GroupCoordinator groups)
 
     @Override
     public CompletionStage<OffsetCommitResponseData> handle(RequestContext context, OffsetCommitRequestData request) {
-        boolean byId = context.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
+        return commit(ClientInfo.of(context), request);
+    }
+
+    /** The caller has checked the permissions. */
+    public CompletionStage<OffsetCommitResponseData> commit(
+            GroupCoordinator.GroupClient client, OffsetCommitRequestData request) {
+        boolean byId = client.apiVersion() >= FIRST_VERSION_WITH_TOPIC_IDS;
         ResolvedOffsetCommit commit = new ResolvedOffsetCommit(metadata.image(), request, byId);
         if (commit.isEmpty()) {
             return CompletableFuture.completedFuture(commit.response());
         }
-        return groups.commitOffsets(ClientInfo.of(context), request).thenApply(commit::merge);
+        return groups.commitOffsets(client, request).thenApply(commit::merge);
     }
 }

@@ -4,17 +4,18 @@ import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.InternalTopics;
-import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.LogConfig.Cleanup;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.message.DeleteRecordsRequestData;
 import org.apache.kafka.common.message.DeleteRecordsRequestData.DeleteRecordsPartition;
@@ -86,22 +87,39 @@ public record DeleteRecordsHandler(Replicas replicas) implements ApiHandler<Dele
 
     private CompletableFuture<Long> delete(
             RequestContext context, int timeoutMs, String topic, DeleteRecordsPartition requested) {
-        var topicReplicas = replicas.topic(topic);
+        boolean hasFollowers = Optional.ofNullable(replicas.topic(topic))
+                .map(found -> found.partition(requested.partitionIndex()))
+                .filter(partition ->
+                        partition.leaderAndEpoch().image().replicas().size() > 1)
+                .isPresent();
+        return withTimeout(
+                context,
+                hasFollowers ? timeoutMs : Math.max(timeoutMs, DISK_TIMEOUT_MS),
+                deleteBefore(new TopicPartition(topic, requested.partitionIndex()), requested.offset(), false));
+    }
+
+    /**
+     * Completes with the new log start offset. The caller checks the permissions and limits the time.
+     *
+     * @param isReadOnly the state in which the topic must be. Clients purge writable topics, and a standby purges its copies
+     */
+    public CompletableFuture<Long> deleteBefore(TopicPartition id, long requested, boolean isReadOnly) {
+        var topicReplicas = replicas.topic(id.topic());
         if (topicReplicas == null) {
             return failed(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         }
-        if (InternalTopics.contains(topic, topicReplicas.topicId())) {
+        if (InternalTopics.contains(id.topic(), topicReplicas.topicId())) {
             return failed(Errors.INVALID_TOPIC_EXCEPTION);
         }
-        Partition partition = topicReplicas.partition(requested.partitionIndex());
+        Partition partition = topicReplicas.partition(id.partition());
         if (partition == null) {
-            return failed(topicReplicas.missing(requested.partitionIndex()));
+            return failed(topicReplicas.missing(id.partition()));
         }
         Errors error = partition.check(-1);
         if (error != Errors.NONE) {
             return failed(error);
         }
-        if (partition.copyRole().mark().isReadOnly() && !context.clientId().equals(StandbyLink.CLIENT_ID)) {
+        if (partition.copyRole().mark().isReadOnly() != isReadOnly) {
             return failed(Errors.POLICY_VIOLATION);
         }
         Cleanup cleanup = partition.settings().log().cleanup();
@@ -111,7 +129,7 @@ public record DeleteRecordsHandler(Replicas replicas) implements ApiHandler<Dele
         CompletableFuture<Long> deletion = new CompletableFuture<>();
         var _ = partition.log().whenComplete((_, failure) -> {
             long highWatermark = partition.highWatermark().offset();
-            long offset = requested.offset() == TO_HIGH_WATERMARK ? highWatermark : requested.offset();
+            long offset = requested == TO_HIGH_WATERMARK ? highWatermark : requested;
             if (failure != null) {
                 deletion.completeExceptionally(failure);
             } else if (offset < 0 || offset > highWatermark) {
@@ -120,8 +138,7 @@ public record DeleteRecordsHandler(Replicas replicas) implements ApiHandler<Dele
                 partition.deleteBefore(offset, deletion);
             }
         });
-        boolean hasFollowers = partition.leaderAndEpoch().image().replicas().size() > 1;
-        return withTimeout(context, hasFollowers ? timeoutMs : Math.max(timeoutMs, DISK_TIMEOUT_MS), deletion);
+        return deletion;
     }
 
     private static CompletableFuture<Long> failed(Errors error) {

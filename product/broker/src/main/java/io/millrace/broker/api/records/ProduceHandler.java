@@ -37,9 +37,6 @@ import org.jspecify.annotations.Nullable;
  * 10). Also serves Millrace's {@link RecordImport}.
  */
 public final class ProduceHandler implements ApiHandler<ProduceBatches> {
-    /** Client id of Kafka's tools that may write to internal topics. */
-    private static final String ADMIN_CLIENT_ID = "__admin_client";
-
     /** More conversions would only take processors from the event loops. */
     private static final int CONVERSIONS_MAX = Math.max(2, Runtime.getRuntime().availableProcessors());
 
@@ -147,9 +144,7 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
             error = Errors.TOPIC_AUTHORIZATION_FAILED;
         } else if (topicReplicas == null) {
             error = byId ? Errors.UNKNOWN_TOPIC_ID : Errors.UNKNOWN_TOPIC_OR_PARTITION;
-        } else if (InternalTopics.isSchemas(topicReplicas.topicId())
-                || (Topic.isInternal(topicReplicas.name())
-                        && !context.clientId().equals(ADMIN_CLIENT_ID))) {
+        } else if (InternalTopics.isSchemas(topicReplicas.topicId()) || Topic.isInternal(topicReplicas.name())) {
             error = Errors.INVALID_TOPIC_EXCEPTION;
         }
         String full = topicReplicas == null ? null : storage.refusal(name);

@@ -14,9 +14,7 @@ import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.config.CordonedLogDirs;
-import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.protocol.released.ReleasedClientIds;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -55,19 +53,15 @@ public record AlterPartitionReassignmentsHandler(MetadataLog metadata)
             }
         }
         boolean allowFactorChange = request.allowReplicationFactorChange();
-        String clientId = context.clientId();
-        return CommandResults.latestImage(metadata)
-                .thenCompose(image -> reassign(
-                        image,
-                        new AlterReassignments(
-                                targets,
-                                allowFactorChange,
-                                PinnedReplicas.areKept(image) && !ReleasedClientIds.isPlannedMove(clientId)),
-                        request.timeoutMs()))
+        return reassign(new AlterReassignments(targets, allowFactorChange, true), request.timeoutMs())
                 .thenApply(result -> response(request, result).setAllowReplicationFactorChange(allowFactorChange));
     }
 
     /** Returns one result per target, or the error that applies to all of them. */
+    CompletableFuture<CommandResult> reassign(AlterReassignments command, int timeoutMs) {
+        return CommandResults.latestImage(metadata).thenCompose(image -> reassign(image, command, timeoutMs));
+    }
+
     private CompletableFuture<CommandResult> reassign(ClusterImage image, AlterReassignments command, int timeoutMs) {
         List<ReplicaTarget> accepted = command.targets().stream()
                 .filter(target -> refusal(image, target).isEmpty())

@@ -60,7 +60,8 @@ public record CreatePartitionsHandler(MetadataLog metadata, TopicDefaults defaul
                         planner,
                         topic,
                         count,
-                        StandbyMarks.refusalToChange(image, topic.name(), context.clientId())
+                        StandbyMarks.refusalToChange(image, topic.name())
+                                .filter(_ -> !context.access().isBroker())
                                 .or(() -> limitError));
                 results.add(execute(request.validateOnly() ? plan : quota.apply(plan), topic.name(), request));
             }

@@ -134,7 +134,7 @@ class ProduceHandlerTest {
     }
 
     @Test
-    void rejectsInternalTopicsExceptForAdminClients() throws Exception {
+    void rejectsInternalTopicsWithAnyClientId() throws Exception {
         broker.create("__consumer_offsets", 1);
         ProduceRequestData request = BrokerFixture.produceRequest("__consumer_offsets", 0, BrokerFixture.batch("v"));
 
@@ -144,7 +144,7 @@ class ProduceHandlerTest {
                 broker.sendAsync(broker.produceHandler(), admin, request).get(60, TimeUnit.SECONDS);
         assertThat(BrokerFixture.partitionResponse((ProduceResponseData) response)
                         .errorCode())
-                .isZero();
+                .isEqualTo(Errors.INVALID_TOPIC_EXCEPTION.code());
     }
 
     @Test

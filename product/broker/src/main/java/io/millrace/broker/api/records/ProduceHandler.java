@@ -74,14 +74,15 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
 
     @Override
     public CompletionStage<@Nullable ApiMessage> handle(RequestContext context, ProduceBatches request) {
-        PendingProduce pending =
-                new PendingProduce(context, request, image, conversions, verifier, schemas, unknownProducers);
+        PendingWrite pending = request.acks() == RecordImport.ACKS
+                ? new PendingImport(context, request, image)
+                : new PendingProduce(context, request, image, conversions, verifier, schemas, unknownProducers);
         LogAppend.together(() -> append(context, pending, request));
         pending.allSubmitted();
         return pending;
     }
 
-    private void append(RequestContext context, PendingProduce pending, ProduceBatches request) {
+    private void append(RequestContext context, PendingWrite pending, ProduceBatches request) {
         Errors error = requestError(context.access(), request);
         for (TopicBatches topic : request.topics()) {
             pending.topic(topic);
@@ -134,7 +135,7 @@ public final class ProduceHandler implements ApiHandler<ProduceBatches> {
         return Errors.NONE;
     }
 
-    private void append(RequestContext context, PendingProduce pending, TopicBatches topic) {
+    private void append(RequestContext context, PendingWrite pending, TopicBatches topic) {
         boolean byId = context.apiVersion() >= ProduceBatches.FIRST_VERSION_WITH_TOPIC_IDS;
         var topicReplicas = byId ? replicas.topic(topic.id()) : replicas.topic(topic.name());
         String name = topicReplicas == null ? topic.name() : topicReplicas.name();

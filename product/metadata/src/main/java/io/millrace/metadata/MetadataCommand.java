@@ -155,6 +155,12 @@ public sealed interface MetadataCommand {
     record RaiseFeatureLevel(int level) implements MetadataCommand {}
 
     /**
+     * Brings a cluster that no program can run any more to a feature level, and gives it the default of min.insync.replicas. Unlike {@link
+     * RaiseFeatureLevel}, it does not wait for brokers that are down. It changes nothing at this level or above.
+     */
+    record MigrateCluster(int level) implements MetadataCommand {}
+
+    /**
      * @param assignment broker ids for each partition, preferred leader first
      * @param configs configuration of the topic, which the handler has validated
      */

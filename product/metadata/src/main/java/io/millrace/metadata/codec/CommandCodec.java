@@ -31,6 +31,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.KEEP_RESTORE_POINTS;
 import static io.millrace.metadata.codec.CommandFormatV1.MARK_DIRECTORIES_OFFLINE;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_CONFIG_CHANGE_BYTES;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_LIST_BYTES;
+import static io.millrace.metadata.codec.CommandFormatV1.MIGRATE_CLUSTER;
 import static io.millrace.metadata.codec.CommandFormatV1.MOVE_REPLICAS;
 import static io.millrace.metadata.codec.CommandFormatV1.RAISE_FEATURE_LEVEL;
 import static io.millrace.metadata.codec.CommandFormatV1.RECORD_ORIGIN;
@@ -80,6 +81,7 @@ import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.KeepRestorePoints;
 import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
+import io.millrace.metadata.MetadataCommand.MigrateCluster;
 import io.millrace.metadata.MetadataCommand.MoveReplicas;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RecordOrigin;
@@ -122,6 +124,7 @@ public final class CommandCodec {
             case AlterReassignments alter ->
                 ClusterCommandFields.write(header(out, ALTER_REASSIGNMENTS, alter.pins()), alter);
             case RaiseFeatureLevel raise -> header(out, RAISE_FEATURE_LEVEL).int32(raise.level());
+            case MigrateCluster migrate -> header(out, MIGRATE_CLUSTER).int32(migrate.level());
             case AdmitBroker admit -> ClusterCommandFields.write(header(out, ADMIT_BROKER), admit);
             case ChangeVoterEligibility change -> write(header(out, CHANGE_VOTER_ELIGIBILITY), change);
             case CreateTopic create -> write(header(out, CREATE_TOPIC), create);
@@ -219,6 +222,7 @@ public final class CommandCodec {
             case ELECT_LEADERS -> ClusterCommandFields.electLeaders(in);
             case ALTER_REASSIGNMENTS -> ClusterCommandFields.alterReassignments(in, version == CommandFormatV2.VERSION);
             case RAISE_FEATURE_LEVEL -> new RaiseFeatureLevel(in.int32());
+            case MIGRATE_CLUSTER -> new MigrateCluster(in.int32());
             case ADMIT_BROKER -> ClusterCommandFields.admitBroker(in);
             case CHANGE_VOTER_ELIGIBILITY -> changeVoterEligibility(in);
             case SET_SCRAM_CREDENTIAL -> UserFields.setScramCredential(in);

@@ -27,6 +27,7 @@ import io.millrace.metadata.FeatureLevelRange;
  * AlterReassignments     = allowReplicationFactorChange int8,
  *                          [topic string, partition int32, cancel int8, replicas [int32]]
  * RaiseFeatureLevel      = level int32
+ * MigrateCluster         = level int32
  * AdmitBroker            = id int32, directory uuid, address string, rack string, oldestLevel int32, latestLevel int32
  * ChangeVoterEligibility = brokerId int32, directory uuid, mayVote int8
  * SetScramCredential     = user string, mechanism int8, credential (see {@link ImageFormatV3})
@@ -123,6 +124,7 @@ final class CommandFormatV1 {
     static final int RECORD_UNKNOWN_TOPICS = 71;
     static final int ALTER_USER_GROUPS = 80;
     static final int CHANGE_STANDBY = 90;
+    static final int MIGRATE_CLUSTER = 100;
 
     /** Feature levels that are supported by brokers which write version 1 of a registration. */
     static final FeatureLevelRange FEATURE_LEVELS = new FeatureLevelRange(0, 1);

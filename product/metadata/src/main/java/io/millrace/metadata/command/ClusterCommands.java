@@ -8,6 +8,7 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
+import io.millrace.metadata.MetadataCommand.MigrateCluster;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
 import io.millrace.metadata.MetadataCommand.SkipProducerIds;
@@ -94,11 +95,25 @@ final class ClusterCommands {
                                 + broker.featureLevels().latest() + ". Upgrade it first");
             }
         }
+        return atLevel(image, level).done();
+    }
+
+    /** No partition changes: at the former default of 1, only those without an in-sync replica have eligible ones, which stay so. */
+    static Applied migrate(ClusterImage image, MigrateCluster command) {
+        if (image.featureLevel() >= command.level()) {
+            return new Applied(image, new CommandResult.Done());
+        }
+        return atLevel(image, command.level())
+                .configs(ALL_BROKERS, image.configs(ALL_BROKERS).plusAll(MinInSyncDefault.OF_NEW_CLUSTER))
+                .done();
+    }
+
+    private static ImageBuilder atLevel(ClusterImage image, int level) {
         UnsupportedFeatureLevelException.check(level);
         AccessImage access = level >= FeatureLevel.USER_GROUPS
                 ? image.access().withGroups(UserGroupCommands.in(image))
                 : image.access();
-        return ImageBuilder.of(image).featureLevel(level).access(access).done();
+        return ImageBuilder.of(image).featureLevel(level).access(access);
     }
 
     static Applied setFeatures(ClusterImage image, SetFeatureVersions command) {

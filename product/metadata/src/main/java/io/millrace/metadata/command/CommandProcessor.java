@@ -30,6 +30,7 @@ public final class CommandProcessor {
                 case MetadataCommand.ElectLeaders elect -> ElectionCommands.elect(image, elect);
                 case MetadataCommand.AlterReassignments alter -> ReassignmentCommands.alter(image, alter);
                 case MetadataCommand.RaiseFeatureLevel raise -> ClusterCommands.raiseFeatureLevel(image, raise);
+                case MetadataCommand.MigrateCluster migrate -> ClusterCommands.migrate(image, migrate);
                 case MetadataCommand.AdmitBroker admit -> MembershipCommands.admit(image, admit);
                 case MetadataCommand.ChangeVoterEligibility change ->
                     MembershipCommands.changeVoterEligibility(image, change);

@@ -1,7 +1,6 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.access.UserGroups;
@@ -16,8 +15,8 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
- * The groups that {@code super.users} in the configuration files of brokers has named before groups could match. Raising the feature level makes
- * them inactive, and needs them in the image for that. Every broker has started with this program by then, and has announced its own.
+ * The groups that {@code super.users} in the configuration files of brokers has named before groups could match. They stay inactive
+ * until an administrator activates them, also when the last ACL for them is deleted.
  *
  * <p>They are stored with the configuration of all brokers, under names that clients neither see nor set.
  */
@@ -41,12 +40,13 @@ public final class SuperGroupsInFiles {
                 .collect(Collectors.toSet());
     }
 
-    /** The command of a starting broker; empty if its groups are stored already. Once groups can match, it only drops those that have left the file. */
+    /** The command of a starting broker; empty if its groups are stored already. It adds the inactive ones, and drops those that have left the file. */
     public static Optional<ChangeConfigs> announce(ClusterImage image, int broker, Set<KafkaPrincipal> superUsers) {
         Set<String> stored = of(image, broker);
         Set<String> groups = superUsers.stream()
                 .flatMap(principal -> UserGroups.name(principal.toString()).stream())
-                .filter(group -> image.featureLevel() < FeatureLevel.USER_GROUPS || stored.contains(group))
+                .filter(group -> stored.contains(group)
+                        || image.access().groups().inactive().contains(group))
                 .collect(Collectors.toCollection(TreeSet::new));
         if (groups.equals(stored)) {
             return Optional.empty();

@@ -121,6 +121,7 @@ class CodecTest {
                         "0e01" + "01" + "00000002" + "0000000174" + "00000001" + "01" + "00000000" + "0000000174"
                                 + "00000002" + "00" + "00000001" + "00000003"),
                 Arguments.of(new RaiseFeatureLevel(2), "0f01" + "00000002"),
+                Arguments.of(new MetadataCommand.MigrateCluster(11), "6401" + "0000000b"),
                 Arguments.of(new ChangeVoterEligibility(3, ID, false), "1101" + "00000003" + ID_BYTES + "00"),
                 Arguments.of(
                         new AdmitBroker(3, ID, "h", "r", new FeatureLevelRange(1, 2)),

@@ -95,8 +95,7 @@ class UserGroupCommandsTest {
 
     @Test
     void groupInTheFileOfABrokerAtTheUpgradeStaysInactiveAlsoWithoutItsLastAcl() {
-        ClusterImage old = started(started(cluster(9), "ops", "dropped"), "ops");
-        ClusterImage upgraded = apply(old, new CreateAcls(List.of(acl("ops"))), new RaiseFeatureLevel(10));
+        ClusterImage upgraded = apply(cluster(9), new CreateAcls(List.of(acl("ops"))), new RaiseFeatureLevel(10));
 
         ClusterImage later = apply(
                 started(upgraded, "ops", "added"),

@@ -31,12 +31,13 @@
       <artifactId>guava</artifactId>
     </dependency>
     <dependency>
-      <!-- verifies JSON Web Tokens -->
+      <!-- for Kafka's validator of tokens, with which tests compare -->
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
+      <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- the client of OpenID Connect -->
+      <!-- the client of OpenID Connect; its nimbus-jose-jwt verifies signatures -->
       <groupId>com.nimbusds</groupId>
       <artifactId>oauth2-oidc-sdk</artifactId>
     </dependency>

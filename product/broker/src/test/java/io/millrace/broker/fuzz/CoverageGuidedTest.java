@@ -38,7 +38,7 @@ class CoverageGuidedTest {
                 "io.millrace.security.sasl.**",
                 KAFKA + "security.scram.internals.**",
                 KAFKA + "security.oauthbearer.internals.OAuthBearerClientInitialResponse",
-                "org.jose4j.json.**");
+                "com.nimbusds.jose.shaded.gson.stream.**");
         new JazzerRun(LoginTarget.class, 15_000, classes).assertNoFinding(LoginTarget.firstInputs());
     }
 }

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.stream.Stream;
 import javax.crypto.spec.SecretKeySpec;
 import javax.security.auth.login.AppConfigurationEntry;
@@ -45,6 +46,7 @@ class BearerTokensAgainstKafkaTest {
     private final RsaJsonWebKey rsa = named("ab/cd+ef=", RsaJwkGenerator.generateJwk(2048));
     private final RsaJsonWebKey weak = named("weak", RsaJwkGenerator.generateJwk(1024));
     private final JsonWebKey secret = named("secret", OctJwkGenerator.generateJwk(512));
+    private final JsonWebKey shortSecret = named("short", OctJwkGenerator.generateJwk(256));
     private final Map<String, JsonWebKey> curves = Map.of(
             "ES256", named("p256", EcJwkGenerator.generateJwk(EllipticCurves.P256)),
             "ES384", named("p384", EcJwkGenerator.generateJwk(EllipticCurves.P384)),
@@ -58,9 +60,23 @@ class BearerTokensAgainstKafkaTest {
 
     @BeforeAll
     void configure(@TempDir Path folder) throws Exception {
-        List<JsonWebKey> keys = new ArrayList<>(List.of(rsa, weak, secret, ed448));
+        shortSecret.setAlgorithm("HS512");
+        List<JsonWebKey> keys = new ArrayList<>(List.of(rsa, weak, secret, shortSecret, ed448));
         keys.addAll(curves.values());
-        Path file = Files.writeString(folder.resolve("keys.json"), TokenIssuer.keySet(keys.toArray(JsonWebKey[]::new)));
+        String json = TokenIssuer.keySet(keys.toArray(JsonWebKey[]::new));
+        String others = String.join(
+                ",",
+                "{\"kty\":\"RSA\",\"kid\":\"incomplete\"}",
+                "{\"kty\":\"future\"}",
+                rsaKey("\"kid\":\"encrypts\",\"use\":\"enc\""),
+                rsaKey("\"kid\":\"wraps\",\"key_ops\":[\"wrapKey\"]"),
+                rsaKey("\"kid\":\"printed\",\"x5t\":\"AAAA\""),
+                rsaKey("\"kid\":\"twice\",\"alg\":\"RS384\""),
+                rsaKey("\"kid\":\"twice\",\"alg\":\"RS512\""),
+                rsaKey(
+                        "\"kid\":\"odd\",\"alg\":\"RS512\",\"use\":\"sig\",\"key_ops\":[\"encrypt\",\"verify\"],\"exp\":\"never\""));
+        Path file = Files.writeString(
+                folder.resolve("keys.json"), json.replace("{\"keys\":[", "{\"keys\":[" + others + ','));
         Map<String, Object> settings = TokenIssuer.settings(file.toUri().toString());
         millrace = new BearerTokens(settings);
         System.setProperty(
@@ -69,6 +85,11 @@ class BearerTokensAgainstKafkaTest {
                 settings,
                 "OAUTHBEARER",
                 List.of(new AppConfigurationEntry("module", LoginModuleControlFlag.REQUIRED, Map.of())));
+    }
+
+    private String rsaKey(String fields) {
+        Map<String, Object> key = rsa.toParams(JsonWebKey.OutputControlLevel.PUBLIC_ONLY);
+        return "{\"kty\":\"RSA\",\"n\":\"" + key.get("n") + "\",\"e\":\"" + key.get("e") + "\"," + fields + '}';
     }
 
     private String withHeader(String fields) throws JoseException {
@@ -96,6 +117,9 @@ class BearerTokensAgainstKafkaTest {
                 "\"kid\":\"ab/cd\\u002bef\\u003d\",\"\\u0061lg\":\"RS\\u003256\"",
                 "\n  \"alg\" : \"RS256\",\r\n\t\"typ\" : \"at+jwt\",\"kid\" : \"ab/cd+ef=\"\n",
                 "\"alg\":\"RS256\"",
+                "\"alg\":\"RS256\",\"kid\":\"odd\"",
+                "\"alg\":\"RS512\",\"kid\":\"twice\"",
+                "\"alg\":\"RS256\",\"kid\":\"printed\",\"x5t\":\"AAAA\"",
                 "\"alg\":\"RS256\",\"kid\":\"ab/cd+ef=\",\"x5t\":\"unknown\",\"nonce\":\"n\"",
                 "\"jwk\":{\"alg\":\"HS256\"},\"alg\":\"RS256\",\"kid\":\"ab/cd+ef=\",\"note\":\"\\\"ü\\\"\"")) {
             tokens.put("header " + header, withHeader(header));
@@ -173,9 +197,38 @@ class BearerTokensAgainstKafkaTest {
                 refused("key id 'next?line'", withHeader("\"alg\":\"RS256\",\"kid\":\"next\\nline\"")),
                 refused("malformed", withHeader("\"alg\":\"RS256\",\"kid\":\"ab/cd+ef=\",\"crit\":[\"x\"],\"x\":1")),
                 refused("too short", token(weak, "RS256", claims())),
+                refused("No key", withHeader("\"alg\":\"RS256\",\"kid\":\"encrypts\"")),
+                refused("No key", withHeader("\"alg\":\"RS256\",\"kid\":\"wraps\"")),
+                refused("No key", withHeader("\"alg\":\"RS256\",\"kid\":\"twice\"")),
+                refused("No key", withHeader("\"alg\":\"RS256\",\"kid\":\"printed\",\"x5t\":\"BBBB\"")),
+                refused("too short", token(shortSecret, "HS512", claims())),
+                refused(
+                        "wrong signature",
+                        withSignature(
+                                token(Objects.requireNonNull(curves.get("ES256")), "ES256", claims()), new byte[64])),
+                refused("wrong signature", withSignature(token(ed448, "EdDSA", claims()), new byte[3])),
+                refused(
+                        "wrong signature",
+                        token(named("ed25519", OkpJwkGenerator.generateJwk("Ed25519")), "EdDSA", claims())),
+                refused("wrong signature", withSignature(withClaims(), new byte[0])),
+                refused("unsigned", signed(rsa.getPrivateKey(), nested, unsigned)),
+                refused("contradict", withClaims("iat", seconds(7200))),
+                refused("contradict", withClaims("nbf", seconds(60), "exp", seconds(30))),
+                refused("malformed", withClaims("nbf", "\"now\"")),
+                refused("malformed", withClaims("exp", "1e30")),
+                refused("malformed", withClaims("aud", "[\"streams\",1]")),
+                refused("malformed", withClaims("jti", "1")),
+                refused("audience '[]'", withClaims("aud", "[]")),
+                refused("not a signed JSON Web Token", token(rsa, "RS256", claims().replace("{", "{\"sub\":\"bob\","))),
+                refused("not a signed JSON Web Token", token(rsa, "RS256", "null")),
+                refused("not a signed JSON Web Token", withClaims() + ".AAAAAAAAAAAA"),
                 refused("unsigned", unsigned),
                 refused("unsigned", unsigned + "AAAAAAAAAAAA"),
                 refused("not a signed JSON Web Token", "2YotnFZFEjr1zCsicMWpAA"));
+    }
+
+    private static String withSignature(String token, byte[] signature) {
+        return token.substring(0, token.lastIndexOf('.') + 1) + Base64Url.encode(signature);
     }
 
     private DynamicTest refused(String reason, String token) {

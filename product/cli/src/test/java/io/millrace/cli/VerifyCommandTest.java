@@ -5,7 +5,9 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.millrace.broker.admin.GiveUpOperation;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -20,16 +22,12 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.AlterConfigOp;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
@@ -233,7 +231,7 @@ class VerifyCommandTest {
     void needsThePermissionToAlterTheCluster(@TempDir Path directory) throws Exception {
         Map<String, String> settings = Map.of("super.users", "User:root", "allow.everyone.if.no.acl.found", "true");
         try (BrokerServer guarded = InProcessCommands.broker(directory, settings);
-                Admin admin = Admin.create(Map.of("bootstrap.servers", InProcessCommands.address(guarded)))) {
+                var admin = new ClusterAdmin(Map.of("bootstrap.servers", InProcessCommands.address(guarded)))) {
             admin.createAcls(List.of(new AclBinding(
                             new ResourcePattern(ResourceType.CLUSTER, "kafka-cluster", PatternType.LITERAL),
                             new AccessControlEntry(
@@ -243,12 +241,8 @@ class VerifyCommandTest {
 
             eventually(() -> assertThat(InProcessCommands.of(guarded).run(ExitCode.FAILED, "cluster verify"))
                     .containsIgnoringCase("alter"));
-            var giveUp =
-                    new AlterConfigOp(new ConfigEntry("millrace:give-up", "t:0:1:1:true"), AlterConfigOp.OpType.SET);
-            assertThatThrownBy(() -> admin.incrementalAlterConfigs(
-                                    Map.of(new ConfigResource(ConfigResource.Type.BROKER, "0"), List.of(giveUp)))
-                            .all()
-                            .get())
+            var giveUp = new GiveUpOperation.Request(0, "t", 0, 1, 1, true, false);
+            assertThatThrownBy(() -> admin.call(GiveUpOperation.TYPE, giveUp))
                     .hasMessageContaining("needs the operation ALTER on");
         }
     }

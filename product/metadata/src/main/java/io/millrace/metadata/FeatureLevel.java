@@ -7,6 +7,9 @@ import org.apache.kafka.common.protocol.Errors;
  * support it and the level of the cluster has been raised.
  */
 public final class FeatureLevel {
+    /** The level of the previous release, and the lowest at which a cluster serves clients. */
+    public static final int OLDEST = 11;
+
     /** A single broker, which registers unfenced. Only its restarts change leader epochs. */
     public static final int SINGLE_NODE = 1;
 

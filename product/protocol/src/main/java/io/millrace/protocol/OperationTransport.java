@@ -3,13 +3,13 @@ package io.millrace.protocol;
 import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.operation.OperationReply;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.protocol.released.ReleasedEncoding;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.apache.kafka.common.message.IncrementalAlterConfigsResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 
-/** Carries operations to one broker. If that broker does not know a call, it gets it again in its {@link ReleasedEncoding}. */
+/** Carries operations to one broker. */
 @FunctionalInterface
 public interface OperationTransport {
     /** See {@link BrokerRequests#send}. */
@@ -17,31 +17,18 @@ public interface OperationTransport {
 
     /** Completes with empty if the broker does not know the operation. */
     default CompletableFuture<Optional<OperationReply>> exchange(OperationCall call) {
-        return transmit(call.request())
-                .thenApply(OperationReply::in)
-                .thenCompose(
-                        reply -> reply.isPresent() ? CompletableFuture.completedFuture(reply) : exchangeReleased(call));
+        // Version 1 is the first with tagged fields.
+        return send(
+                        ApiKeys.INCREMENTAL_ALTER_CONFIGS,
+                        (short) 1,
+                        call.request(),
+                        new IncrementalAlterConfigsResponseData())
+                .thenApply(OperationReply::in);
     }
 
     /** Runs the operation on that broker alone. */
     default <Q, R> CompletableFuture<Optional<R>> find(OperationType<Q, R> type, Q request) {
         return exchange(type.call(request, true))
                 .thenApply(reply -> reply.map(OperationReply::bodyOrThrow).map(type.response()::decode));
-    }
-
-    private CompletableFuture<Optional<OperationReply>> exchangeReleased(OperationCall call) {
-        for (ReleasedEncoding encoding : ReleasedEncoding.all()) {
-            Optional<ApiMessage> request = encoding.request(call);
-            if (request.isPresent()) {
-                return transmit(request.get()).thenApply(encoding::reply);
-            }
-        }
-        return CompletableFuture.completedFuture(Optional.empty());
-    }
-
-    /** Uses a version that has tagged fields, and that all released brokers support. */
-    private CompletableFuture<? extends ApiMessage> transmit(ApiMessage request) {
-        ApiKeys key = ApiKeys.forId(request.apiKey());
-        return send(key, (short) (key == ApiKeys.DESCRIBE_CONFIGS ? 4 : 1), request, key.messageType.newResponse());
     }
 }

@@ -1,7 +1,6 @@
 package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
@@ -282,7 +281,7 @@ public final class Replicas implements MetadataLog.ImageListener {
         Partition partition = new Partition(
                 id, logs, new LeaderAndEpoch(brokerId, image), settings.ofPartition(latest, topic.id(), index), role);
         boolean isNew = image.leaderEpoch() == 0 && image.inSync().contains(brokerId);
-        if (!isNew && image.replicas().size() > 1 && latest.featureLevel() >= FeatureLevel.DISK_FAULTS) {
+        if (!isNew && image.replicas().size() > 1) {
             partition.foundOnDisk();
         }
         partition.endInterruptedTransactions(image, latest.deleted().deletionsOf(topic.id()), () -> {});

@@ -2,7 +2,6 @@ package io.millrace.replication;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
@@ -256,9 +255,6 @@ public final class Replication implements MetadataLog.ImageListener, AutoCloseab
      * @return false if the fetch must be rejected: the follower may have committed records that this leader lacks
      */
     public boolean compare(Partition partition, int leaderEpoch, FollowerLog follower) {
-        if (image.featureLevel() < FeatureLevel.DISK_FAULTS) {
-            return true;
-        }
         boolean mayFetch = partition.followerReported(leaderEpoch, follower, image);
         comparisons.check(partition);
         return mayFetch;

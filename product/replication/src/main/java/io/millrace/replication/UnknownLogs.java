@@ -2,7 +2,6 @@ package io.millrace.replication;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.DeletedTopics;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataCommand.RecordUnknownTopics;
@@ -65,9 +64,6 @@ public final class UnknownLogs {
      * schema registry has no transactions, and its fixed id has to stay free.
      */
     public List<RecordUnknownTopics> announcements(ClusterImage image, long nowMs) {
-        if (image.featureLevel() < FeatureLevel.IDENTITIES) {
-            return List.of();
-        }
         return logs.stored().stream()
                 .filter(log -> !UnknownTopicName.matches(log.topic())
                         && !InternalTopics.isSchemas(log.topicId())
@@ -102,14 +98,14 @@ public final class UnknownLogs {
      * snapshot of a controller lacks metadata that this broker had. Runs on the metadata log's thread.
      */
     synchronized List<TopicIdPartition> setAsideVanished(List<TopicIdPartition> stopped, ClusterImage image) {
-        if (stopped.stream().noneMatch(log -> hasVanished(log, image))) {
+        if (stopped.stream().noneMatch(log -> isUnknown(log, image))) {
             return stopped;
         }
         Set<TopicIdPartition> stored = logs.stored();
         List<TopicIdPartition> others = new ArrayList<>();
         for (TopicIdPartition log : stopped) {
             TopicIdPartition aside = unknownName(log, image);
-            if (!stored.contains(log) || !hasVanished(log, image)) {
+            if (!stored.contains(log) || !isUnknown(log, image)) {
                 others.add(log);
             } else if (stored.contains(aside)) {
                 closeAndPutAside(log, UnknownTopicName.of(log, "copy-" + image.version()));
@@ -119,13 +115,6 @@ public final class UnknownLogs {
         }
         warnOfKeptLogs();
         return others;
-    }
-
-    /** Below {@link FeatureLevel#DISK_FAULTS}, a deleted topic leaves no trace in the image. */
-    private static boolean hasVanished(TopicIdPartition log, ClusterImage image) {
-        return isUnknown(log, image)
-                && (image.featureLevel() >= FeatureLevel.DISK_FAULTS
-                        || topicOf(log, image).isPresent());
     }
 
     private static TopicIdPartition unknownName(TopicIdPartition log, ClusterImage image) {

@@ -2,9 +2,7 @@ package io.millrace.server;
 
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.security.OwnerOnlyFile;
 import io.millrace.security.sasl.Passwords;
@@ -92,22 +90,12 @@ final class AdminUserBootstrap {
         if (!image.get().users().isEmpty()) {
             return Optional.empty();
         }
-        if (!single && image.get().featureLevel() < FeatureLevel.USERS) {
-            LOG.warn(
-                    "No client can authenticate: users need feature level {}. Start one broker with an additional"
-                            + " listener PLAINTEXT://127.0.0.1:PORT, and run 'millrace cluster upgrade --execute' there",
-                    FeatureLevel.USERS);
-            return Optional.empty();
-        }
         if (!single && configured.isEmpty()) {
             LOG.warn(
                     "No client can authenticate: the cluster has no user yet. Start one broker with"
                             + " MILLRACE_ADMIN_PASSWORD set to create the user {}",
                     NAME);
             return Optional.empty();
-        }
-        if (single && image.get().featureLevel() < FeatureLevel.USERS) {
-            commands.apply(new RaiseFeatureLevel(FeatureLevel.USERS));
         }
         String password = configured.isPresent() ? configured.get().value() : Passwords.random();
         boolean writesFile = configured.isEmpty() || isRestart;

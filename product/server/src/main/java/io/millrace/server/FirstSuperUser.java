@@ -1,7 +1,6 @@
 package io.millrace.server;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
@@ -51,8 +50,7 @@ final class FirstSuperUser {
     private static boolean isNew(ClusterImage image) {
         return image.topics().isEmpty()
                 && image.users().isEmpty()
-                && !image.access().enforced()
-                && image.featureLevel() >= FeatureLevel.ACCESS;
+                && !image.access().enforced();
     }
 
     /** Whether users can log in at one listener, and are created by clients that use another one without authentication. */

@@ -9,18 +9,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.millrace.broker.activity.ReportOperation;
+import io.millrace.broker.admin.FreeTopicOperation;
+import io.millrace.broker.admin.MaintenanceOperation;
+import io.millrace.broker.admin.UndeleteOperation;
 import io.millrace.broker.cluster.join.PeerConnections;
+import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.protocol.operation.OperationCall;
+import io.millrace.protocol.operation.RecordJson;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
@@ -39,6 +46,7 @@ import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.resource.PatternType;
 import org.apache.kafka.common.resource.ResourcePattern;
 import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.utils.Utils;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,11 +87,11 @@ class AccessControlTest {
     }
 
     private Admin anonymous() {
-        return Admin.create(withoutLogin(broker));
+        return new ClusterAdmin(withoutLogin(broker));
     }
 
     private Admin ann() {
-        return Admin.create(login(broker, "ann"));
+        return new ClusterAdmin(login(broker, "ann"));
     }
 
     private static void create(Admin admin, String topic) throws ExecutionException, InterruptedException {
@@ -137,8 +145,7 @@ class AccessControlTest {
                 assertThat(report(ann, scope + "topics:")).contains("orders").doesNotContain("secret");
                 for (String query : List.of(
                         "topics:secret", "writers:orders", "lag:g", "clients:", "disks:", "changes:0", "brokers:")) {
-                    assertThatThrownBy(() -> report(ann, scope + query))
-                            .hasCauseInstanceOf(AuthorizationException.class);
+                    assertThatThrownBy(() -> report(ann, scope + query)).isInstanceOf(AuthorizationException.class);
                 }
             }
             assertThat(report(administrator, "cluster:changes:0"))
@@ -161,41 +168,46 @@ class AccessControlTest {
                     .all()
                     .get();
             assertThat(report(ann, "cluster:deleted:")).doesNotContain("secret");
-            assertThatThrownBy(() -> act(ann, id, "free", "true"))
-                    .hasCauseInstanceOf(AuthorizationException.class)
+            assertThatThrownBy(() -> ClusterAdmin.operations(ann)
+                            .call(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(id.toString())))
+                    .isInstanceOf(AuthorizationException.class)
                     .hasMessageNotContaining("secret");
 
             for (AclOperation missing :
                     List.of(AclOperation.DELETE, AclOperation.READ, AclOperation.DESCRIBE_CONFIGS)) {
-                await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, "restore.as", "mine"))
+                await().untilAsserted(() -> assertThatThrownBy(() -> undelete(ann, id, "mine"))
                         .hasMessageContaining("needs the operation " + missing));
                 administrator
                         .createAcls(List.of(acl(missing, ResourceType.TOPIC, "secret")))
                         .all()
                         .get();
             }
-            await().untilAsserted(() -> assertThatThrownBy(() -> act(ann, id, "restore.as", "secret"))
+            await().untilAsserted(() -> assertThatThrownBy(() -> undelete(ann, id, "secret"))
                     .hasMessageContaining("needs the operation CREATE"));
             assertThat(report(ann, "cluster:deleted:")).contains("secret");
 
-            await().ignoreExceptions().untilAsserted(() -> act(ann, id, "restore.as", "mine"));
+            await().ignoreExceptions().untilAsserted(() -> undelete(ann, id, "mine"));
             awaitTopics(ann, "mine");
             assertThat(report(administrator, "cluster:changes:0")).contains("undeleted, from secret");
         }
     }
 
-    private static void act(Admin admin, Uuid topicId, String key, String value)
-            throws ExecutionException, InterruptedException {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, "millrace:deleted:" + topicId);
-        var operation = new AlterConfigOp(new ConfigEntry(key, value), AlterConfigOp.OpType.SET);
-        admin.incrementalAlterConfigs(Map.of(resource, List.of(operation)))
-                .all()
-                .get();
+    private static void undelete(Admin admin, Uuid topicId, String name) {
+        ClusterAdmin.operations(admin)
+                .call(
+                        UndeleteOperation.TYPE,
+                        new UndeleteOperation.Request(topicId.toString(), name, Optional.empty()));
     }
 
-    private static String report(Admin admin, String query) throws ExecutionException, InterruptedException {
-        var resource = new ConfigResource(ConfigResource.Type.TOPIC, "millrace:" + query);
-        return admin.describeConfigs(List.of(resource)).all().get().values().toString();
+    /** @param query {@code SCOPE:SUBJECT:ARGUMENT}, with the scope {@code cluster} or {@code broker} */
+    private static String report(Admin admin, String query) {
+        String[] parts = query.split(":", 3);
+        var call = new OperationCall(
+                "Report." + parts[1],
+                parts[0].equals("broker"),
+                RecordJson.encode(new ReportOperation.Request(parts[2])));
+        return Utils.utf8(
+                ClusterAdmin.operations(admin).exchange(call).orElseThrow().bodyOrThrow());
     }
 
     @Test
@@ -223,23 +235,21 @@ class AccessControlTest {
 
     @Test
     void maintenanceNeedsAlterOnTheCluster() throws Exception {
-        Map<ConfigResource, Collection<AlterConfigOp>> start =
-                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, "millrace:maintenance:start:0"), List.of());
+        var start = new MaintenanceOperation.Request(0, true);
         try (Admin administrator = anonymous();
                 Admin ann = ann()) {
             administrator
                     .createAcls(List.of(acl(AclOperation.ALL, ResourceType.TOPIC, "*")))
                     .all()
                     .get();
-            assertThatThrownBy(() -> ann.incrementalAlterConfigs(start).all().get())
-                    .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            assertThatThrownBy(() -> ClusterAdmin.operations(ann).call(MaintenanceOperation.TYPE, start))
+                    .isInstanceOf(ClusterAuthorizationException.class);
             administrator
                     .createAcls(List.of(acl(AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster")))
                     .all()
                     .get();
             await().ignoreExceptions()
-                    .untilAsserted(
-                            () -> ann.incrementalAlterConfigs(start).all().get());
+                    .untilAsserted(() -> ClusterAdmin.operations(ann).call(MaintenanceOperation.TYPE, start));
         }
     }
 

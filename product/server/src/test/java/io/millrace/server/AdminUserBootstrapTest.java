@@ -11,7 +11,6 @@ import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.command.CommandProcessor;
@@ -34,8 +33,8 @@ class AdminUserBootstrapTest {
     private ClusterImage image = ClusterImage.EMPTY;
 
     @BeforeEach
-    void foundClusterWithOldFeatureLevel() {
-        apply(new CreateCluster(Uuid.randomUuid(), FeatureLevel.CONTROLLER_TERMS));
+    void foundCluster() {
+        apply(new CreateCluster(Uuid.randomUuid(), FeatureLevel.LATEST));
         Uuid directory = Uuid.randomUuid();
         apply(new AdmitBroker(0, directory, "localhost:9092", null, FeatureLevelRange.KNOWN));
         apply(new RegisterBroker(new BrokerRegistration(0, directory, 0, List.of(), null, false)));
@@ -53,11 +52,10 @@ class AdminUserBootstrapTest {
     }
 
     @Test
-    void createsUserOnceFeatureLevelSupportsUsers() throws IOException {
+    void createsUserInAClusterOnlyWithAConfiguredPassword() throws IOException {
         Optional<Password> configured = Optional.of(new Password("secret"));
-        start(configured, false);
+        start(Optional.empty(), false);
         assertThat(image.users()).isEmpty();
-        apply(new RaiseFeatureLevel(FeatureLevel.USERS));
         start(configured, false);
         assertThat(image.users()).containsOnlyKeys(AdminUserBootstrap.NAME);
     }
@@ -71,7 +69,6 @@ class AdminUserBootstrapTest {
 
     @Test
     void makesTheFirstUserOfANewClusterASuperUser() throws IOException {
-        apply(new RaiseFeatureLevel(FeatureLevel.ACCESS));
         start(Optional.empty(), true);
         assertThat(image.configs(new ConfigResource(ConfigResource.Type.BROKER, "")))
                 .containsEntry("super.users", "User:admin");

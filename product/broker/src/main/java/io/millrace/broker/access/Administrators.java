@@ -1,7 +1,6 @@
 package io.millrace.broker.access;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.command.SuperGroupsInFiles;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
@@ -109,8 +108,7 @@ public record Administrators(Set<KafkaPrincipal> file, List<ListenerLogins> list
     private Set<String> activeSuperGroups(ClusterImage image, int broker) {
         return superUsers(file, image, broker).stream()
                 .flatMap(principal -> UserGroups.name(principal.toString()).stream())
-                .filter(group -> image.featureLevel() >= FeatureLevel.USER_GROUPS
-                        && !group.equals(UserGroups.ANY)
+                .filter(group -> !group.equals(UserGroups.ANY)
                         && !image.access().groups().inactive().contains(group))
                 .collect(Collectors.toSet());
     }

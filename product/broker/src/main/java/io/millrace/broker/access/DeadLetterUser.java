@@ -2,7 +2,6 @@ package io.millrace.broker.access;
 
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.protocol.ForwardedUser;
@@ -43,7 +42,7 @@ public final class DeadLetterUser {
 
     /** Adds the client to its change of a configuration, if the change directs dead letters. */
     public static ConfigChange recorded(ClusterImage image, ConfigChange change, ClientAccess client) {
-        if (change.resource().type() != ConfigResource.Type.GROUP || image.featureLevel() < FeatureLevel.USER_GROUPS) {
+        if (change.resource().type() != ConfigResource.Type.GROUP) {
             return change;
         }
         Map<String, String> before = image.configs(change.resource());

@@ -9,7 +9,7 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  */
 public record ActivityQuery(Subject subject, String argument) {
 
-    /** The argument that adds the samples of the last five minutes to {@link Subject#TRAFFIC}, the oldest first. Older brokers ignore it. */
+    /** The argument that adds the samples of the last five minutes to {@link Subject#TRAFFIC}, the oldest first. */
     public static final String HISTORY = "history";
 
     /** The reports. */

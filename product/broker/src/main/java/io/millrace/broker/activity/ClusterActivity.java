@@ -14,7 +14,6 @@ import io.millrace.broker.lag.ConsumerLag;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.tiering.StoreRow;
 import io.millrace.broker.tiering.TieredRow;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.remote.verify.ObjectLoss;
 import java.util.Comparator;
@@ -108,10 +107,9 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
                 .sorted(Comparator.comparing(TieredRow::topic).thenComparingInt(TieredRow::partition));
     }
 
-    /** Brokers below the feature level may not know these reports. A broker without an object store asks the others only for a check. */
+    /** A broker without an object store asks the others only for a check. */
     private boolean asksAboutStore(String check) {
-        return local.image().featureLevel() >= FeatureLevel.TIERED_STORAGE
-                && (!check.isEmpty() || local.tiering().sources().isPresent());
+        return !check.isEmpty() || local.tiering().sources().isPresent();
     }
 
     private static <R> Stream<R> sum(List<R> rows, Function<R, Object> key, BinaryOperator<R> plus) {

@@ -12,7 +12,7 @@ import org.apache.kafka.common.TopicPartition;
  *
  * @param lastOffset the last offset that may be affected
  * @param cause checksum, header, unreadable or missing
- * @param state repairing, waiting_for_replica, needs_feature_level or no_intact_copy
+ * @param state repairing, waiting_for_replica or no_intact_copy
  * @param finding a sentence that names the range
  * @param action whether an intact copy exists, and the next step
  */
@@ -72,8 +72,6 @@ public record DamageRow(
             case WAITING_FOR_REPLICA ->
                 "An intact copy may exist on a replica that does not answer. Start the brokers that are down."
                         + " If all are running, this broker's log says why it cannot copy from them or from the object store.";
-            case NEEDS_FEATURE_LEVEL ->
-                "An intact copy may exist on another replica. The repair starts after 'millrace cluster upgrade --execute'.";
             case NO_INTACT_COPY ->
                 "No replica has an intact copy. 'millrace topic give-up " + log.topic() + " --partition "
                         + log.partition() + "' shows how to give up these offsets, so that consumers can go on.";

@@ -1,7 +1,6 @@
 package io.millrace.broker.activity;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.config.keys.BrokerMoveKeys;
 import io.millrace.metadata.controller.AutomationSettings;
@@ -40,7 +39,7 @@ public record OutageRow(String kind, int broker, String state, String finding, S
         SlowBrokers.marks(image).forEach(mark -> rows.add(slow(mark)));
         image.moves().outages().forEach(outage -> rows.add(outage(outage, settings)));
         if (!image.moves().onByDefault() && !(settings.repair() && settings.balance())) {
-            rows.add(hint(image, settings));
+            rows.add(hint(settings));
         }
         return rows;
     }
@@ -122,19 +121,17 @@ public record OutageRow(String kind, int broker, String state, String finding, S
         };
     }
 
-    private static OutageRow hint(ClusterImage image, AutomationSettings settings) {
+    private static OutageRow hint(AutomationSettings settings) {
         boolean areBothOff = !settings.repair() && !settings.balance();
         String off = settings.repair() ? "balancing is" : "repair is";
         String keys = (settings.repair() ? "" : " " + BrokerMoveKeys.REPAIR_ENABLE + "=true")
                 + (settings.balance() ? "" : " " + BrokerMoveKeys.BALANCE_ENABLE + "=true");
-        String upgrade =
-                image.featureLevel() < FeatureLevel.SELF_REPAIR ? "'millrace cluster upgrade --execute' and " : "";
         return new OutageRow(
                 HINT,
                 NO_BROKER,
                 "",
                 "Automatic " + (areBothOff ? "repair and balancing are" : off)
-                        + " off, as in all clusters that were created below feature level " + FeatureLevel.SELF_REPAIR,
-                "To let the cluster move replicas by itself, run " + upgrade + "'millrace config set" + keys + "'.");
+                        + " off, as in all clusters that were created below feature level 7",
+                "To let the cluster move replicas by itself, run 'millrace config set" + keys + "'.");
     }
 }

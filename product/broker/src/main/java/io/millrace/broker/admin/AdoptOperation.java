@@ -10,7 +10,6 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.topics.TopicDefaults;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
 import io.millrace.metadata.MetadataLog;
@@ -56,11 +55,6 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.DISK_FAULTS;
     }
 
     @Override

@@ -4,7 +4,6 @@ import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterUserGroups;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
@@ -25,11 +24,6 @@ public record AlterUserGroupsOperation(ChangeSubmitter submitter) implements Ope
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.USER_GROUPS;
     }
 
     @Override

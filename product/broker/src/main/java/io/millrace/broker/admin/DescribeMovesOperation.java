@@ -4,7 +4,6 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.MoveRequestCommands;
 import io.millrace.metadata.move.MoveRequest;
@@ -25,7 +24,7 @@ public record DescribeMovesOperation(MetadataLog metadata) implements Operation<
 
     /**
      * @param version of the metadata, which another broker may not have reached yet
-     * @param supported whether the feature level lets the controller execute plans
+     * @param supported always true. The commands of the previous release move the replicas themselves without it
      * @param byBroker the latest plan for each {@link io.millrace.metadata.move.MovePlan#broker}, the oldest first
      */
     public record Plans(long version, boolean supported, Map<Integer, Progress> byBroker) {
@@ -34,7 +33,7 @@ public record DescribeMovesOperation(MetadataLog metadata) implements Operation<
             image.moves().requests().values().stream()
                     .sorted(Comparator.comparingLong(MoveRequest::id))
                     .forEach(each -> plans.put(each.plan().broker(), MoveRequestCommands.progress(image, each)));
-            return new Plans(image.version(), image.featureLevel() >= FeatureLevel.REQUESTED_MOVES, plans);
+            return new Plans(image.version(), true, plans);
         }
 
         public Progress progress(int broker) {

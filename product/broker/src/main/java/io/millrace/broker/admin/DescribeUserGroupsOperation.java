@@ -6,7 +6,6 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.command.UserGroupCommands;
@@ -40,7 +39,7 @@ public record DescribeUserGroupsOperation(MetadataLog metadata, Administrators a
         ClusterImage image = CommandResults.latestImage(metadata).join();
         UserGroups groups = UserGroupCommands.in(image);
         return CompletableFuture.completedFuture(new UserGroupsReport(
-                image.featureLevel() >= FeatureLevel.USER_GROUPS,
+                true,
                 administrators.readsTokenGroups(),
                 groups.sorted(),
                 groups.inactive().stream().sorted().toList(),

@@ -3,7 +3,6 @@ package io.millrace.broker.admin;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.operation.OperationType;
@@ -27,11 +26,6 @@ public record MaintenanceOperation(MetadataLog metadata) implements Operation<Ma
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.SELF_REPAIR;
     }
 
     @Override

@@ -7,15 +7,11 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataCommand.RequestMoves;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
-import io.millrace.metadata.command.MoveRequestCommands;
-import io.millrace.metadata.move.MoveKind;
 import io.millrace.metadata.move.MovePlan;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationType;
@@ -24,8 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 
 /**
- * Hands the plan of a drain or a rebalance to the controller. Below {@link FeatureLevel#REQUESTED_MOVES} the metadata cannot store it, so all
- * its moves start at once. Below {@link FeatureLevel#SELF_REPAIR} they are plain reassignments, without a throttle.
+ * Hands the plan of a drain or a rebalance to the controller.
  *
  * @param appends whether the request is a further part of a plan
  */
@@ -69,20 +64,9 @@ public record MoveOperation(MetadataLog metadata, boolean appends) implements Op
                 .toList();
         // A plan drops replicas only for lack of brokers, so the controller is to add them again later.
         List<ChangeConfigs> factors = ExplicitReplicationFactor.preserve(image, targets, _ -> false);
-        return start(context, image, plan, targets)
+        return context.submit(new RequestMoves(plan, appends))
                 .thenCompose(
                         _ -> Futures.allOf(factors.stream().map(context::submit).toList()))
                 .thenApply(_ -> Plans.of(metadata.image()));
-    }
-
-    private CompletableFuture<Void> start(
-            OperationContext context, ClusterImage image, MovePlan plan, List<ReplicaTarget> targets) {
-        if (image.featureLevel() >= FeatureLevel.REQUESTED_MOVES) {
-            return context.submit(new RequestMoves(plan, appends));
-        }
-        return image.featureLevel() >= FeatureLevel.SELF_REPAIR
-                ? context.submit(MoveRequestCommands.start(image, MoveKind.BALANCE, plan))
-                : context.submit(new AlterReassignments(targets, true))
-                        .thenCompose(_ -> context.submit(MoveRequestCommands.electPreferredLeaders(plan)));
     }
 }

@@ -4,7 +4,6 @@ import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.PinnedReplicas;
@@ -34,11 +33,6 @@ public record PinOperation(MetadataLog metadata) implements Operation<PinOperati
     @Override
     public void authorize(OperationContext context, Request request) {
         context.requireOnTopic(AclOperation.ALTER_CONFIGS, request.topic());
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.SELF_REPAIR;
     }
 
     @Override

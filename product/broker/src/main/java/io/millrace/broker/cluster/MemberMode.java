@@ -50,7 +50,7 @@ final class MemberMode implements ClusterMode {
 
     /**
      * Waits for the time that the voters agree on, so that nothing expires by the clock of this machine alone. The wait is limited,
-     * because their clocks may differ, and voters of an older version report none.
+     * because their clocks may differ.
      */
     void awaitAgreedTime() throws IOException {
         CompletableFuture<Boolean> agreed = tasks.clocks().start();

@@ -98,12 +98,11 @@ public record RemoteLeaders(BrokerRequests requests) {
         return data;
     }
 
-    /** See {@link LeaderLogs#probe}. Older brokers return a header only for the first partition that has one. */
+    /** See {@link LeaderLogs#probe}. */
     Map<TopicPartition, BatchProbe> probe(
             int leader, Map<TopicPartition, Long> offsets, IsolationLevel level, int downloadWaitMs)
             throws IOException {
         Map<TopicPartition, BatchProbe> probes = new HashMap<>();
-        boolean hasBatch = false;
         for (var result : fetch(leader, offsets, RecordBatchFormat.HEADER_SIZE, level, downloadWaitMs)
                 .entrySet()) {
             PartitionData data = result.getValue();
@@ -115,10 +114,7 @@ public record RemoteLeaders(BrokerRequests requests) {
                 case OFFSET_NOT_AVAILABLE -> Missing.REMOTE;
                 default -> Missing.FAILED;
             };
-            if (!hasBatch || probe != Missing.NO_BATCH) {
-                probes.put(result.getKey(), probe);
-            }
-            hasBatch |= probe instanceof BatchProbe.Batch;
+            probes.put(result.getKey(), probe);
         }
         return probes;
     }

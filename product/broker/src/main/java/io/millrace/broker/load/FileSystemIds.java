@@ -21,7 +21,7 @@ final class FileSystemIds {
     static Uuid of(Path directory) {
         try {
             UUID boot = BootId.read().orElse(null);
-            // Released brokers include the line break, and all brokers must compute the same id.
+            // The previous release includes the line break, and all brokers must compute the same id.
             String machine =
                     boot != null ? boot + "\n" : InetAddress.getLocalHost().getHostName();
             String name = machine + ':' + Files.getAttribute(directory, "unix:dev");

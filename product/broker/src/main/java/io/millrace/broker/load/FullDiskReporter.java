@@ -1,7 +1,6 @@
 package io.millrace.broker.load;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.MetadataCommand;
 import java.util.concurrent.CompletableFuture;
@@ -46,10 +45,7 @@ public final class FullDiskReporter {
             fullAtNanos = nowNanos;
         }
         boolean isDue = FullDisks.isMarked(image, brokerId) ? nowNanos - fullAtNanos >= SETTLE_NANOS : full;
-        if (isDue
-                && image.featureLevel() >= FeatureLevel.DISK_FAULTS
-                && pending.isDone()
-                && nowNanos - submittedAtNanos >= RETRY_NANOS) {
+        if (isDue && pending.isDone() && nowNanos - submittedAtNanos >= RETRY_NANOS) {
             submittedAtNanos = nowNanos;
             pending = submit.apply(FullDisks.mark(brokerId, full)).whenComplete((_, failure) -> log(full, failure));
         }

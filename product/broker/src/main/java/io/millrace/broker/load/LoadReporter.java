@@ -1,7 +1,6 @@
 package io.millrace.broker.load;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.load.LoadReport;
 import io.millrace.metadata.load.LoadReports;
@@ -49,7 +48,7 @@ public final class LoadReporter {
             lastController = activeController;
             return;
         }
-        if (image.featureLevel() < FeatureLevel.SELF_REPAIR || !pauseNanos.isDone()) {
+        if (!pauseNanos.isDone()) {
             return;
         }
         if (activeController.equals(lastController) && nowNanos - lastSentNanos < pauseNanos.resultNow()) {

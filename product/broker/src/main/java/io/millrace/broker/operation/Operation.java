@@ -29,8 +29,9 @@ public interface Operation<Q, R> {
     /** Requires the permissions on the topics or groups that a request names. */
     default void authorize(OperationContext context, Q request) {}
 
+    /** The level from which all brokers of the cluster can apply what the operation changes. */
     default int featureLevel() {
-        return FeatureLevel.SINGLE_NODE;
+        return FeatureLevel.OLDEST;
     }
 
     default Place<R> place(OperationContext context, Q request) {

@@ -6,7 +6,6 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.share.LatestOffsets;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritedLog;
@@ -36,11 +35,6 @@ public record RestoreOperation(MetadataLog metadata, LatestOffsets ends)
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.TIERED_STORAGE;
     }
 
     @Override

@@ -1,7 +1,6 @@
 package io.millrace.broker.restore;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.AgreedStore;
@@ -115,16 +114,13 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         if (isRestored && directs(after)) {
             restored.set(true);
         }
-        if (isRestored
-                || !delta.brokers().isEmpty()
-                || delta.hasBrokerConfigs()
-                || before.featureLevel() != after.featureLevel()) {
+        if (isRestored || !delta.brokers().isEmpty() || delta.hasBrokerConfigs()) {
             changes.release();
         }
     }
 
     private boolean directs(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.TIERED_STORAGE && image.isLowestActiveBroker(brokerId);
+        return image.isLowestActiveBroker(brokerId);
     }
 
     private void run() {

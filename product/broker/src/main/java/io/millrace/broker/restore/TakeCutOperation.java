@@ -4,7 +4,6 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
@@ -58,11 +57,6 @@ public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperat
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.STANDBY;
     }
 
     @Override

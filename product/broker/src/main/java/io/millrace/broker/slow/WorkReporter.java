@@ -1,7 +1,6 @@
 package io.millrace.broker.slow;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.slow.WorkReport;
@@ -65,7 +64,7 @@ public final class WorkReporter {
                 nowNanos);
         WorkReport report = recent.add(sources, id -> isJudged(image, id), nowNanos);
         isBusy = report.waitMs().size() > report.rare().size();
-        if (!report.waitMs().isEmpty() && sent.isDone() && image.featureLevel() >= FeatureLevel.SLOW_BROKERS) {
+        if (!report.waitMs().isEmpty() && sent.isDone()) {
             sent = controller
                     .apply(ControllerRequestCodec.workReport(report))
                     .thenAccept(response -> demotedInVersion = ControllerRequestCodec.workReportResponse(response))

@@ -1,7 +1,6 @@
 package io.millrace.broker.topics;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
@@ -33,7 +32,7 @@ public record DeletedTopicRetention(ToLongFunction<ClusterImage> configuredMs, l
 
     /** 0 if deleted topics are not kept. */
     public long ms(ClusterImage image) {
-        return image.featureLevel() < FeatureLevel.SELF_REPAIR ? 0 : configuredMs.applyAsLong(image);
+        return configuredMs.applyAsLong(image);
     }
 
     /** The command that deletes a topic. Coordinators create their internal topics again, so these are not kept. */

@@ -21,7 +21,7 @@ class AdministratorsTest {
         ClusterImage empty = ClusterImage.of(
                 1,
                 Uuid.ONE_UUID,
-                FeatureLevel.USER_GROUPS,
+                FeatureLevel.LATEST,
                 List.of(new BrokerRegistration(0, Uuid.ONE_UUID, 0, List.of(), null, false)),
                 List.of(),
                 HashTreePMap.empty(),

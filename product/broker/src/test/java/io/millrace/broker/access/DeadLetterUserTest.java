@@ -35,7 +35,7 @@ class DeadLetterUserTest {
 
     private final Authorizer authorizer = new Authorizer();
     private ClusterImage image = CommandProcessor.apply(
-                    ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, FeatureLevel.USER_GROUPS))
+                    ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, FeatureLevel.LATEST))
             .image();
 
     /** @param rules a principal and the name of a topic, or g for the group */

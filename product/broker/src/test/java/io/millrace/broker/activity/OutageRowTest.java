@@ -17,27 +17,27 @@ import org.junit.jupiter.api.Test;
 class OutageRowTest {
     private static final long DELAY_NANOS = TimeUnit.MINUTES.toNanos(15);
 
-    private static ClusterImage created(int level) {
-        return CommandProcessor.apply(ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, level))
+    private static ClusterImage created() {
+        return CommandProcessor.apply(ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, FeatureLevel.LATEST))
                 .image();
     }
 
     @Test
     void suggestsWhatAnExistingClusterHasNotTurnedOn() {
-        assertThat(OutageRow.of(created(FeatureLevel.ACCESS), AutomationSettings.OFF))
+        ClusterImage raised = created().withMoves(MoveImage.EMPTY);
+        assertThat(OutageRow.of(raised, AutomationSettings.OFF))
                 .extracting(OutageRow::action)
                 .singleElement()
                 .asString()
-                .contains("cluster upgrade --execute", "config set auto.repair.enable=true auto.balance.enable=true");
+                .contains("config set auto.repair.enable=true auto.balance.enable=true");
 
-        ClusterImage raised = created(FeatureLevel.SELF_REPAIR).withMoves(MoveImage.EMPTY);
         assertThat(OutageRow.of(raised, new AutomationSettings(true, DELAY_NANOS, false))
                         .getFirst()
                         .action())
                 .endsWith("run 'millrace config set auto.balance.enable=true'.");
         assertThat(OutageRow.of(raised, new AutomationSettings(true, DELAY_NANOS, true)))
                 .isEmpty();
-        assertThat(OutageRow.of(created(FeatureLevel.SELF_REPAIR), AutomationSettings.OFF))
+        assertThat(OutageRow.of(created(), AutomationSettings.OFF))
                 .as("turned off in a new cluster")
                 .isEmpty();
     }
@@ -47,7 +47,7 @@ class OutageRowTest {
         List<Outage> outages = List.of(
                 new Outage(3, Outage.Cause.ABSENT_BROKER, 200_000, Outage.State.DELAY),
                 new Outage(4, Outage.Cause.FAILED_DISK, 900_000, Outage.State.NO_SPACE));
-        ClusterImage image = created(FeatureLevel.SELF_REPAIR).withMoves(MoveImage.OF_NEW_CLUSTER.withOutages(outages));
+        ClusterImage image = created().withMoves(MoveImage.OF_NEW_CLUSTER.withOutages(outages));
         assertThat(OutageRow.of(image, new AutomationSettings(true, DELAY_NANOS, true)))
                 .extracting(OutageRow::finding)
                 .containsExactly(

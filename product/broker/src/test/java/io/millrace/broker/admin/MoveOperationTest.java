@@ -4,25 +4,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
 import io.millrace.broker.operation.OperationDispatcher;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.move.MovePlan;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 class MoveOperationTest {
     private static final int MOVES = MovePlan.MAX_STEPS + 1;
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.CLUSTER, FeatureLevel.SELF_REPAIR, FeatureLevel.REQUESTED_MOVES})
-    void acceptsALongPlanAtEachFeatureLevel(int level, @TempDir Path directory) throws Exception {
+    @Test
+    void acceptsALongPlan(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = TestCluster.start(directory)) {
             cluster.register(1, false, TestCluster.LISTENER);
-            cluster.apply(new RaiseFeatureLevel(level));
             cluster.create("t", MOVES);
             var table = OperationDispatcher.byName(
                     List.of(new MoveOperation(cluster.metadata, false), new MoveOperation(cluster.metadata, true)));
@@ -36,12 +31,7 @@ class MoveOperationTest {
 
             var plans = MoveOperation.send(dispatcher.asBroker(), new MovePlan(0, 1, 1, steps));
 
-            if (level == FeatureLevel.REQUESTED_MOVES) {
-                assertThat(plans.progress(0).remaining()).isEqualTo(MOVES);
-            } else {
-                assertThat(cluster.metadata.image().topic("t").orElseThrow().partitions())
-                        .allMatch(partition -> partition.targetReplicas().equals(List.of(1)));
-            }
+            assertThat(plans.progress(0).remaining()).isEqualTo(MOVES);
         }
     }
 }

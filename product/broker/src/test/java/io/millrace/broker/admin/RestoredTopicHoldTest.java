@@ -3,7 +3,6 @@ package io.millrace.broker.admin;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
 import io.millrace.metadata.MetadataCommand.RestoreTopic;
 import io.millrace.storage.LogStore.RetentionHold;
@@ -19,7 +18,7 @@ class RestoredTopicHoldTest {
 
     @Test
     void delaysRetentionAfterEachRestoreAndOnlyThen(@TempDir Path directory) throws IOException {
-        try (var cluster = TestCluster.start(directory, FeatureLevel.SELF_REPAIR)) {
+        try (var cluster = TestCluster.start(directory)) {
             RetentionHold hold =
                     new RestoredTopicHold(cluster.metadata::image, () -> nowNanos).before(RetentionHold.NONE);
             Uuid id = cluster.create("orders", 1);

@@ -6,6 +6,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.CommandResult;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
@@ -47,7 +48,7 @@ public final class TestCluster implements AutoCloseable {
 
     /** Creates a cluster with broker 0 at localhost:9092. */
     public static TestCluster start(Path directory) throws IOException {
-        return start(directory, 1);
+        return start(directory, FeatureLevel.LATEST);
     }
 
     public static TestCluster start(Path directory, int featureLevel) throws IOException {

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
@@ -76,7 +77,7 @@ class FailedLogDirsTest implements LogDirStatus {
 
     @BeforeEach
     void registerBrokersAndCreateTopic() {
-        apply(new CreateCluster(new Uuid(9, 9), 2));
+        apply(new CreateCluster(new Uuid(9, 9), FeatureLevel.LATEST));
         for (int id = 0; id < 2; id++) {
             apply(new RegisterBroker(new BrokerRegistration(
                     id,

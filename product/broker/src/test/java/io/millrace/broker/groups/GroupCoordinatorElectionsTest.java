@@ -14,10 +14,8 @@ import io.millrace.coordinator.group.consumer.GroupContextSource;
 import io.millrace.coordinator.group.shard.GroupCoordinatorService;
 import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +52,6 @@ class GroupCoordinatorElectionsTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         broker = new BrokerFixture(directory);
-        broker.cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
         broker.cluster.register(1, false, TestCluster.LISTENER);
         threads = new CoordinatorThreads(1);
         groups = GroupCoordinatorService.create(

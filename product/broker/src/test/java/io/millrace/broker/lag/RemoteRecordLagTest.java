@@ -40,7 +40,6 @@ class RemoteRecordLagTest implements BrokerRequests {
     private final List<String> fetches = new ArrayList<>();
     private final BrokerFixture broker;
     private final LeaderLogs logs;
-    private boolean isOlderLeader;
     private boolean isRemote = true;
     private MemoryRecords batch = MemoryRecords.readableRecords(BrokerFixture.batch(Compression.NONE, 1_000, "a"));
 
@@ -95,14 +94,6 @@ class RemoteRecordLagTest implements BrokerRequests {
     }
 
     @Test
-    void asksAnOlderLeaderAgainForThePartitionsThatItLeavesEmpty() {
-        isOlderLeader = true;
-        isRemote = false;
-        assertThat(total("t", 0, 1)).isEqualTo(new LagTotal(14, 4_000, 0, 0));
-        assertThat(fetches).containsExactly("[0, 1] at once", "[1] at once");
-    }
-
-    @Test
     void totalIsIncompleteIfALeaderDoesNotAnswerButNotIfAPartitionDoesNotExist() {
         broker.cluster.register(2, false, TestCluster.LISTENER);
         broker.cluster.create("split", List.of(List.of(1), List.of(2)), Map.of());
@@ -151,7 +142,7 @@ class RemoteRecordLagTest implements BrokerRequests {
             var data = new PartitionData().setPartitionIndex(partition);
             if (isRemote && partition == 0 && fetch.maxWaitMs() == 0) {
                 data.setErrorCode(Errors.OFFSET_NOT_AVAILABLE.code());
-            } else if (!isOlderLeader || topic.partitions().isEmpty()) {
+            } else {
                 data.setRecords(batch);
             }
             topic.partitions().add(data);

@@ -37,7 +37,7 @@ class FullDiskReporterTest {
 
     @Test
     void marksAtOnceAndRemovesTheMarkWhenTheSpaceHasLasted() {
-        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.DISK_FAULTS));
+        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
 
         assertThat(isMarkedAt(0, false)).isFalse();
         for (int second = 1; second <= 99; second++) {
@@ -45,12 +45,5 @@ class FullDiskReporterTest {
         }
         assertThat(isMarkedAt(113, false)).isTrue();
         assertThat(isMarkedAt(114, false)).isFalse();
-    }
-
-    @Test
-    void setsNoMarkThatOlderBrokersWouldApplyDifferently() {
-        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.TIERED_STORAGE));
-
-        assertThat(isMarkedAt(1, true)).isFalse();
     }
 }

@@ -39,30 +39,25 @@ class LoadReporterTest {
             },
             Runnable::run);
 
-    private int tick(int level, long seconds, String controller) {
-        ClusterImage image = CommandProcessor.apply(ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 1), level))
+    private int tick(long seconds, String controller) {
+        ClusterImage image = CommandProcessor.apply(
+                        ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST))
                 .image();
         reporter.tick(image, seconds * SECOND, Optional.of(controller));
         return requests.size();
     }
 
     @Test
-    void sendsNothingThatOlderControllersCannotRead() {
-        assertThat(tick(FeatureLevel.ACCESS, 100, "a")).isZero();
-    }
-
-    @Test
     void reportsOneAtATimeAndSoonerAfterAFailureOrToANewController() {
-        int level = FeatureLevel.SELF_REPAIR;
-        assertThat(tick(level, 0, "a")).isEqualTo(1);
-        assertThat(tick(level, 20, "a")).isEqualTo(1);
+        assertThat(tick(0, "a")).isEqualTo(1);
+        assertThat(tick(20, "a")).isEqualTo(1);
         requests.getLast().complete(ACCEPTED);
-        assertThat(tick(level, 20, "a")).isEqualTo(2);
+        assertThat(tick(20, "a")).isEqualTo(2);
         requests.getLast().completeExceptionally(new IOException("refused"));
-        assertThat(tick(level, 21, "a")).isEqualTo(3);
+        assertThat(tick(21, "a")).isEqualTo(3);
         requests.getLast().complete(ACCEPTED);
-        assertThat(tick(level, 30, "a")).isEqualTo(3);
-        assertThat(tick(level, 30, "b")).isEqualTo(4);
+        assertThat(tick(30, "a")).isEqualTo(3);
+        assertThat(tick(30, "b")).isEqualTo(4);
     }
 
     @Test
@@ -82,7 +77,7 @@ class LoadReporterTest {
                 0, 0, 0, List.of(new LoadReport.Directory(Uuid.ONE_UUID, 100, freePercent, false)), loads);
         int before = requests.size();
         for (long seconds = fromSeconds; seconds < fromSeconds + 120; seconds++) {
-            tick(FeatureLevel.SELF_REPAIR, seconds, "a");
+            tick(seconds, "a");
             requests.getLast().complete(ACCEPTED);
         }
         return requests.size() - before;

@@ -16,7 +16,6 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.StoredScramCredential;
@@ -113,7 +112,6 @@ class BrokerMemoryTest {
     @Test
     void countsThePointersOfATieredTopicBeforeItsFirstUpload(@TempDir Path directory) throws IOException {
         try (var cluster = TestCluster.start(directory)) {
-            cluster.apply(new RaiseFeatureLevel(FeatureLevel.TIERED_STORAGE));
             cluster.create("t", 100);
             ChangeConfigs enable = config(ConfigResource.Type.TOPIC, "t", "remote.storage.enable", "true");
             long before = new MetadataSizes().of(cluster.metadata.image());
@@ -172,7 +170,6 @@ class BrokerMemoryTest {
     @Test
     void keepsRoomForTheShardsOfOtherBrokersUntilItLeadsThem(@TempDir Path directory) throws IOException {
         try (var cluster = TestCluster.start(directory)) {
-            cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
             cluster.register(1, false, TestCluster.LISTENER);
             cluster.register(2, false, TestCluster.LISTENER);
             var budget = new StateBudget(StateKind.GROUPS, 3_000);

@@ -3,14 +3,7 @@ package io.millrace.broker.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand;
-import io.millrace.metadata.MetadataCommand.CreateCluster;
-import io.millrace.metadata.MetadataCommand.DeleteTopic;
 import io.millrace.metadata.MetadataCommand.KeepDeletedTopic;
-import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.protocol.KeptTopicName;
 import io.millrace.storage.KeptLogs;
 import java.io.IOException;
@@ -27,7 +20,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pcollections.TreePVector;
 
 class DeletedTopicSweeperTest {
     private static final Path DISK = Path.of("disk");
@@ -74,7 +66,6 @@ class DeletedTopicSweeperTest {
     @BeforeEach
     void start(@TempDir Path directory) throws IOException {
         cluster = TestCluster.start(directory);
-        cluster.apply(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.SELF_REPAIR));
         sweeper = new DeletedTopicSweeper(0, cluster.metadata, new Logs(), RETENTION, (topic, _) -> freed.add(topic));
         delete("elsewhere", 10, 0);
         delete("older", 20, 100);
@@ -111,15 +102,5 @@ class DeletedTopicSweeperTest {
 
         assertThat(keptAfterSweep(50)).containsExactlyInAnyOrder("elsewhere", "new");
         assertThat(freed).containsExactlyInAnyOrder("older", "old");
-    }
-
-    @Test
-    void keepsNothingBelowTheFeatureLevel() {
-        ClusterImage older = CommandProcessor.apply(
-                        ClusterImage.EMPTY, new CreateCluster(Uuid.ONE_UUID, FeatureLevel.ACCESS))
-                .image();
-        TopicImage topic = new TopicImage("t", new Uuid(1, 1), TreePVector.empty());
-
-        assertThat(RETENTION.deletion(older, topic, 0)).isEqualTo(new DeleteTopic(topic.id()));
     }
 }

@@ -53,7 +53,7 @@ class TransactionMarkerSenderTest {
             });
 
     TransactionMarkerSenderTest() {
-        apply(new CreateCluster(new Uuid(1, 1), 2));
+        apply(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST));
         for (int id = 0; id < 2; id++) {
             apply(new RegisterBroker(new BrokerRegistration(id, Uuid.randomUuid(), 0, List.of(), null, false)));
         }
@@ -180,7 +180,6 @@ class TransactionMarkerSenderTest {
 
     @Test
     void recordsTheOutcomeForADeletedTopicWhoseNameIsTaken() {
-        apply(new MetadataCommand.RaiseFeatureLevel(FeatureLevel.SELF_REPAIR));
         apply(new MetadataCommand.KeepDeletedTopic(TOPIC, 0, Long.MAX_VALUE));
         apply(new CreateTopic("t", new Uuid(6, 6), List.of(List.of(0)), Map.of()));
 

@@ -1,10 +1,8 @@
 package io.millrace.cli.cluster;
 
 import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
 import io.millrace.broker.activity.ActivityRows.BrokerRow;
 import io.millrace.broker.activity.OutageRow;
-import io.millrace.broker.activity.ReportOperation;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
 import io.millrace.cli.command.AdminCommand;
@@ -13,12 +11,10 @@ import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.migration.admin.ClusterName;
 import io.millrace.migration.admin.SuperUsers;
-import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.ProgramVersion;
 import io.millrace.system.Amounts;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +25,6 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.jspecify.annotations.Nullable;
@@ -44,7 +39,7 @@ import picocli.CommandLine.Command;
       pending   It was added, but the other brokers have not reached it yet.
 
     LEVEL is the newest feature level that the broker's program supports.
-    VERSION is the version and commit of that program, from 1.0.0 on.
+    VERSION is the version and commit of that program.
     METADATA is the broker's role in the metadata quorum: leader, voter or observer.
     The quorum needs a majority of its leader and voters.\
     """, footer = """
@@ -67,7 +62,7 @@ final class ClusterStatusCommand extends AdminCommand {
                 .findFirst()
                 .flatMap(node -> ClusterName.at(admin, node.id()));
         List<OutageRow> repairs = repairs(admin);
-        Map<Integer, ProgramVersion> versions = versions(admin, nodes, levels);
+        Map<Integer, ProgramVersion> versions = versions(admin);
         if (json) {
             printJson(toJson(name, cluster, levels, versions, cordoned, repairs));
         } else {
@@ -87,31 +82,17 @@ final class ClusterStatusCommand extends AdminCommand {
                 .toList();
     }
 
-    /** Brokers in maintenance, and repairs. Apache Kafka and older brokers have neither. */
+    /** Brokers in maintenance, and repairs. Apache Kafka has neither. */
     private static List<OutageRow> repairs(Admin admin) {
         return ActivityClient.rows(admin, Subject.REPAIR, "", OutageRow.class)
                 .filter(row -> !row.kind().equals(OutageRow.HINT))
                 .toList();
     }
 
-    /** Asks a broker with the newest program, because one before 1.0.0 drops the versions from the report. */
-    private static Map<Integer, ProgramVersion> versions(Admin admin, List<Node> nodes, FeatureLevels levels) {
-        return nodes.stream()
-                .filter(node -> levels.supported().getOrDefault(node.id(), 0) > 0)
-                .max(Comparator.comparing(node -> levels.supported().get(node.id())))
-                .flatMap(node -> brokerReport(admin, node))
-                .stream()
-                .flatMap(report -> report.rows().stream())
-                .filter(row -> !row.version().isEmpty())
+    /** Empty for Apache Kafka. */
+    private static Map<Integer, ProgramVersion> versions(Admin admin) {
+        return ActivityClient.rows(admin, Subject.BROKERS, "", BrokerRow.class)
                 .collect(Collectors.toMap(BrokerRow::broker, row -> new ProgramVersion(row.version(), row.commit())));
-    }
-
-    private static Optional<ActivityReport<BrokerRow>> brokerReport(Admin admin, Node node) {
-        try {
-            return ReportOperation.find(((ClusterAdmin) admin).at(node), Subject.BROKERS, "", BrokerRow.class);
-        } catch (RetriableException stoppedMeanwhile) {
-            return ActivityClient.find(admin, Subject.BROKERS, "", BrokerRow.class);
-        }
     }
 
     /** Says so if ACLs restrict nobody yet. A user who may not see the ACLs is restricted. */

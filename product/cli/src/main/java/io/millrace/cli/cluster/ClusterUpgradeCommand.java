@@ -2,15 +2,10 @@ package io.millrace.cli.cluster;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.Confirmation;
-import io.millrace.cli.output.Table;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.protocol.operation.UserGroupsReport;
-import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.UpdateFeaturesOptions;
-import org.apache.kafka.common.errors.AuthorizationException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -46,30 +41,12 @@ final class ClusterUpgradeCommand extends AdminCommand {
             await(admin.updateFeatures(Map.of(FeatureLevels.FEATURE, update), new UpdateFeaturesOptions())
                     .all());
         }
-        if (levels.canUpgrade()
-                && levels.cluster() < FeatureLevel.USER_GROUPS
-                && levels.highestCommon() >= FeatureLevel.USER_GROUPS) {
-            warnOfStoredGroups(admin);
-        }
         printResult(
                 text(levels, execute),
                 "level",
                 execute ? levels.highestCommon() : levels.cluster(),
                 "possible",
                 levels.highestCommon());
-    }
-
-    private void warnOfStoredGroups(Admin admin) {
-        try {
-            List<String> groups = UserGroupsReport.of(operations(admin)).inactive();
-            if (!groups.isEmpty()) {
-                warn("Groups in ACLs and super.users can match from feature level " + FeatureLevel.USER_GROUPS
-                        + " on. These groups do so only after 'millrace acl activate': "
-                        + Table.printable(String.join(", ", groups)) + '.');
-            }
-        } catch (AuthorizationException e) {
-            warn("Cannot check for ACLs of groups: " + e.getMessage());
-        }
     }
 
     private String text(FeatureLevels levels, boolean executed) {

@@ -21,11 +21,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.AuthorizationException;
 
 /**
  * The plan of {@code cluster rebalance}. A broker makes it, because it knows traffic, shared file systems and pinned partitions. For Apache Kafka
- * and older brokers the command runs the same planner itself, on counts and sizes alone.
+ * the command runs the same planner itself, on counts and sizes alone.
  *
  * @param reasons the moves, each with its reason
  * @param remaining what is still uneven after the moves
@@ -33,17 +32,9 @@ import org.apache.kafka.common.errors.AuthorizationException;
  */
 record RebalancePlan(Map<ReplicaMove, String> reasons, List<String> remaining, int pinned) {
     static RebalancePlan of(Admin admin, ClusterLayout layout, boolean keepPinned) {
-        return ask(admin, keepPinned).map(report -> fromReport(layout, report)).orElseGet(() -> fromLayout(layout));
-    }
-
-    /** The ACLs of Apache Kafka can also refuse the report's name. */
-    private static Optional<ActivityReport<BalanceRow>> ask(Admin admin, boolean keepPinned) {
-        try {
-            return ActivityClient.find(
-                    admin, Subject.BALANCE, keepPinned ? BalanceRows.KEEP_PINNED : "", BalanceRow.class);
-        } catch (AuthorizationException unsupported) {
-            return Optional.empty();
-        }
+        return ActivityClient.find(admin, Subject.BALANCE, keepPinned ? BalanceRows.KEEP_PINNED : "", BalanceRow.class)
+                .map(report -> fromReport(layout, report))
+                .orElseGet(() -> fromLayout(layout));
     }
 
     List<ReplicaMove> moves() {

@@ -17,7 +17,7 @@ final class VerifyProgress {
     /** A broker that is missing in so many reports in a row is not waited for. */
     private static final int MISSED_MAX = 3;
 
-    private static final String NO_ANSWER = "It does not answer: it is down, or runs an older version";
+    private static final String NO_ANSWER = "It does not answer";
 
     private final Map<Integer, VerifyRow> brokers = new TreeMap<>();
     private final Map<Integer, Integer> missed = new HashMap<>();

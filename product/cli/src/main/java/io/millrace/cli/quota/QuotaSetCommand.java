@@ -2,7 +2,6 @@ package io.millrace.cli.quota;
 
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.access.QuotaKey;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.security.acl.InvisibleCharacters;
@@ -130,7 +129,7 @@ final class QuotaSetCommand extends AdminCommand {
                 true);
     }
 
-    /** A broker of 1.1 or older, or of Apache Kafka, refuses a prefix with a message that names no next step. */
+    /** Apache Kafka refuses a prefix with a message that does not name the cause. */
     private static void alter(Admin admin, ClientQuotaEntity entity, List<Op> changes) {
         try {
             await(admin.alterClientQuotas(List.of(new ClientQuotaAlteration(entity, changes)))
@@ -139,10 +138,7 @@ final class QuotaSetCommand extends AdminCommand {
             if (TeamLimits.isPrefix(entity)
                     && String.valueOf(e.getMessage()).startsWith("Unhandled client quota entity type")) {
                 throw CliException.failed(
-                        "A limit for a prefix needs feature level " + FeatureLevel.TEAM_LIMITS
-                                + " of Millrace, which the broker does not support. Upgrade all brokers, and then run"
-                                + " 'millrace cluster upgrade'.",
-                        e);
+                        "The cluster has no limits for prefixes. It is Apache Kafka, or an older Millrace.", e);
             }
             throw e;
         }

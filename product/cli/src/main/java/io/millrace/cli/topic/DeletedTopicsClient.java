@@ -8,7 +8,6 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.migration.admin.AdminResponses;
 import java.util.List;
 import java.util.Optional;
@@ -54,8 +53,7 @@ public record DeletedTopicsClient(Admin admin) {
         return new CliException(
                 ExitCode.NOT_FOUND,
                 "There is no deleted topic '" + topic + "'" + (id == null ? "" : " with id " + id)
-                        + ". A deleted topic is kept for deleted.topic.retention.ms, from feature level "
-                        + FeatureLevel.SELF_REPAIR + " on, unless it is freed earlier."
+                        + ". A deleted topic is kept for deleted.topic.retention.ms, unless it is freed earlier."
                         + " 'millrace topic deleted' lists those that can be restored.");
     }
 }

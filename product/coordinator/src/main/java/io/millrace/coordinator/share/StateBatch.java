@@ -14,8 +14,7 @@ public record StateBatch(long firstOffset, long lastOffset, byte deliveryState, 
 
     public static final byte AVAILABLE = 0;
     /**
-     * Locked by a member before the state was loaded. The wait starts when that lock ends, by the clock of the present leader. Version 1.0.0
-     * takes it for {@link #AVAILABLE}.
+     * Locked by a member before the state was loaded. The wait starts when that lock ends, by the clock of the present leader.
      */
     public static final byte LOCKED = 1;
 

@@ -10,7 +10,7 @@ public final class RegistryErrorException extends IOException {
     public static final int INCOMPATIBLE_SCHEMA = 409;
     public static final int INVALID_SCHEMA = 42201;
 
-    /** The status if a cluster has no registry: it runs Apache Kafka or an older Millrace, or its feature level is too low. */
+    /** The status if a cluster has no registry: it runs Apache Kafka. */
     public static final int NO_REGISTRY = 501;
 
     private static final long serialVersionUID = 1;

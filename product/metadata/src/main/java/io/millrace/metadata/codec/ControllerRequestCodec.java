@@ -24,19 +24,19 @@ import org.apache.kafka.common.protocol.Errors;
  * request         = type int8, body
  *
  * 1 heartbeat     = brokerId int32, brokerEpoch int64, version int64, wantFence int8, wantShutdown int8, failed [uuid],
- *                   latencyNanos int64. Release 1.0 and older neither send nor read that field
+ *                   latencyNanos int64
  *   response      = error int32, caughtUp int8, fenced int8, mayStop int8
  * 2 may register  = brokerId int32, incarnation uuid
  *   response      = error int32
  * 3 quorum        = no fields
  *   response      = leaderId int32, term int64, committed int64,
  *                   members [brokerId int32, directory uuid, votes int8, end int64, silentMs int64]
- * 4 load report   = report, as in {@link LoadReportFields}; from feature level 7
+ * 4 load report   = report, as in {@link LoadReportFields}
  *   response      = error int32
- * 5 clock         = brokerId int32, timeMs int64, isConfirmed int8. A controller of release 1.0 or older fails it
+ * 5 clock         = brokerId int32, timeMs int64, isConfirmed int8
  *   response      = hasMajority int8, timeMs int64, isAgreed int8
  * 6 work report   = brokerId int32, isWarmingUp int8, diskBytesPerSecond int64, networkBytesPerSecond int64,
- *                   waits [brokerId int32, ms int64], rare [brokerId int32]; from feature level 11
+ *                   waits [brokerId int32, ms int64], rare [brokerId int32]
  *   response      = the version of the controller's image int64 if the broker is demoted in it, otherwise -1
  * </pre>
  */
@@ -237,7 +237,7 @@ public final class ControllerRequestCodec {
         boolean wantFence = in.bool();
         boolean wantShutdown = in.bool();
         List<Uuid> failed = in.list(CommandFormatV1.UUID_BYTES, in::uuid);
-        long latencyNanos = in.hasRemaining() ? in.int64() : 0;
+        long latencyNanos = in.int64();
         return new Heartbeat(brokerId, brokerEpoch, version, wantFence, wantShutdown, failed, latencyNanos);
     }
 

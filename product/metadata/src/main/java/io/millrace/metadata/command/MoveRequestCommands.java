@@ -100,7 +100,7 @@ public final class MoveRequestCommands {
         return new MoveReplicas(kind, "moving replicas for the " + MovePlan.describe(plan.broker()), moves);
     }
 
-    /** Commands before version 1.0 and Kafka's tools know no plans, and end a drain only by removing the cordon. */
+    /** Kafka's tools know no plans, and end a drain only by removing the cordon. */
     static void cancelUncordonedDrains(ClusterImage before, ImageBuilder next) {
         for (MoveRequest request : before.moves().runningRequests()) {
             int broker = request.plan().broker();

@@ -22,7 +22,6 @@ import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.local.LocalMetadataLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -152,14 +151,6 @@ class ControllerTasksTest {
         assertThat(send(encodedHeartbeat(1_000_000_000)).error()).isEqualTo(Errors.NONE);
 
         assertThat(ledAfter(PAUSE, 3 * PAUSE, PAUSE)).containsExactly(3L, 4L, 6L);
-    }
-
-    @Test
-    void acceptsTheHeartbeatOfAReleaseThatReportsNoLatency() {
-        byte[] request = encodedHeartbeat(0);
-
-        assertThat(send(Arrays.copyOf(request, request.length - Long.BYTES)).fenced())
-                .isFalse();
     }
 
     @Test

@@ -74,7 +74,7 @@ public record PolicyReader(Admin admin, String cluster, boolean required, Transf
         return await(admin.describeClientQuotas(ClientQuotaFilter.all()).entities());
     }
 
-    /** Returns the limits of prefixes. Apache Kafka and older versions have none. */
+    /** Returns the limits of prefixes. Apache Kafka has none. */
     public static Map<ClientQuotaEntity, Map<String, Double>> limits(Admin admin) {
         var prefixes = ClientQuotaFilterComponent.ofEntityType(TeamLimits.ENTITY_TYPE);
         try {

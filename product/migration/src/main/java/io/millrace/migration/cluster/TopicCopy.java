@@ -2,7 +2,6 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.metadata.config.keys.ConfigKey;
 import io.millrace.metadata.config.keys.TopicConfigs;
@@ -145,9 +144,7 @@ final class TopicCopy {
     private void write(TopicDefinition topic, String clusterId, @Nullable TopicDescription found, TopicOrigin present) {
         boolean isOriginal = found != null && found.topicId().equals(topic.id());
         TopicOrigin next = isOriginal ? present : OriginRules.next(topic, clusterId, present);
-        Map<String, String> origin = next.equals(present) || !targetKeepsOrigins()
-                ? Map.of()
-                : Map.of(TopicConfigs.COPIED_FROM, next.text());
+        Map<String, String> origin = next.equals(present) ? Map.of() : Map.of(TopicConfigs.COPIED_FROM, next.text());
         if (found == null) {
             Map<String, String> values = missingValues(topic, defaults);
             values.putAll(origin);
@@ -165,18 +162,6 @@ final class TopicCopy {
             targetIds.put(topic.name(), found.topicId());
         }
         copied.put(topic.name(), topic);
-    }
-
-    /** Warns if it returns false. */
-    private boolean targetKeepsOrigins() {
-        boolean keeps = targetAccepts(Map.of(TopicConfigs.COPIED_FROM, TopicOrigin.NONE.text()));
-        if (!keeps) {
-            warnings.add(
-                    "The target is below feature level " + FeatureLevel.TOPIC_ORIGINS
-                            + ", so it cannot store the ids of the source. A later run recognises topics only by their records, and copied dead letters"
-                            + " cannot be redriven. Raise the level with 'millrace cluster upgrade', and run the command again.");
-        }
-        return keeps;
     }
 
     /** Stops the topics that have another id on either side than when they were copied. */
@@ -319,14 +304,7 @@ final class TopicCopy {
         }
         if ((name.equals(TopicConfigs.REPLICATION_TRANSPORT) || name.equals(TopicConfigs.PREFERRED_LEADER_RACK))
                 && !targetAccepts(Map.of(name, value))) {
-            warnings.add(without + "the target lacks that rack, a remote.storage.url, or feature level "
-                    + FeatureLevel.RACK_TRAFFIC + '.');
-            return false;
-        }
-        if (TopicConfigs.Validation.isKey(name)
-                && !targetAccepts(Map.of(TopicConfigs.Validation.VALUE.idValidation(), "false"))) {
-            warnings.add(without + "the target validates no schemas below feature level " + FeatureLevel.SCHEMAS
-                    + ". 'millrace cluster upgrade' shows how to raise it.");
+            warnings.add(without + "the target lacks that rack or a remote.storage.url.");
             return false;
         }
         if (key.isEmpty()) {

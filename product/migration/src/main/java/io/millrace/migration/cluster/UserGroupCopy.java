@@ -1,6 +1,5 @@
 package io.millrace.migration.cluster;
 
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.protocol.operation.OperationClient;
@@ -46,15 +45,6 @@ record UserGroupCopy(OperationClient target, TransferWarnings warnings) {
         if (named.isEmpty()
                 && source.userGroups().byUser().isEmpty()
                 && copied.userGroups().byUser().isEmpty()) {
-            return;
-        }
-        if (!UserGroupsReport.of(target).isSupported()) {
-            if (source.userGroups().areUsed(source.acls())) {
-                warnings.addOmission(
-                        PROBLEM,
-                        PROBLEM + ": the target needs feature level " + FeatureLevel.USER_GROUPS
-                                + ". Its ACLs for groups match no client. See 'millrace cluster upgrade'.");
-            }
             return;
         }
         copyStates(named, source.userGroups(), copied.userGroups(), present);

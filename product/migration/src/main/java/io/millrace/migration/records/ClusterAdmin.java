@@ -2,7 +2,6 @@ package io.millrace.migration.records;
 
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.admin.RequestRetries;
-import io.millrace.protocol.OperationTransport;
 import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationReply;
@@ -11,23 +10,14 @@ import java.util.Collection;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ForwardingAdmin;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.NotControllerException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
-import org.apache.kafka.common.message.DescribeConfigsRequestData;
-import org.apache.kafka.common.message.DescribeShareGroupOffsetsRequestData;
-import org.apache.kafka.common.message.IncrementalAlterConfigsRequestData;
-import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
-import org.apache.kafka.common.requests.DescribeConfigsRequest;
-import org.apache.kafka.common.requests.DescribeShareGroupOffsetsRequest;
 import org.apache.kafka.common.requests.IncrementalAlterConfigsRequest;
 import org.jspecify.annotations.Nullable;
 
@@ -70,38 +60,14 @@ public final class ClusterAdmin extends ForwardingAdmin implements OperationClie
 
     /** A client that sends each call once, to this broker. */
     public OperationClient at(Node node) {
-        OperationTransport transport = (_, _, request, _) ->
-                CompletableFuture.completedFuture(send(node, request).data());
         return call -> {
             try {
-                return transport.exchange(call).join();
+                return OperationReply.in(clients.send(node, new IncrementalAlterConfigsRequest.Builder(call.request()))
+                        .data());
             } catch (UnsupportedVersionException kafkaWithoutTaggedFields) {
                 return Optional.empty();
-            } catch (CompletionException e) {
-                throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }
         };
-    }
-
-    private AbstractResponse send(Node node, ApiMessage request) {
-        return switch (request) {
-            case IncrementalAlterConfigsRequestData alter ->
-                clients.send(addressee(alter).orElse(node), new IncrementalAlterConfigsRequest.Builder(alter));
-            case DescribeConfigsRequestData describe ->
-                clients.send(node, new DescribeConfigsRequest.Builder(describe));
-            default ->
-                clients.send(node, new DescribeShareGroupOffsetsRequest.Builder((DescribeShareGroupOffsetsRequestData)
-                        request));
-        };
-    }
-
-    /** Brokers before version 1.0 do not pass a request to the broker that it names. */
-    private Optional<Node> addressee(IncrementalAlterConfigsRequestData request) {
-        return request.resources().stream()
-                .filter(resource -> resource.resourceType() == ConfigResource.Type.BROKER.id())
-                .flatMap(resource ->
-                        brokers().stream().filter(node -> node.idString().equals(resource.resourceName())))
-                .findFirst();
     }
 
     private Collection<Node> brokers() {

@@ -5,11 +5,9 @@ import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.MetadataCommand.InSyncReplica;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -26,7 +24,6 @@ class LeadershipMetricsTest {
     @Test
     void countsIsrChangesAndElectionsOnlyAtTheLeader(@TempDir Path directory) throws IOException {
         try (TestCluster cluster = TestCluster.start(directory)) {
-            cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
             cluster.metadata.subscribe(ofBrokerZero);
             cluster.register(1, false, TestCluster.LISTENER);
             cluster.register(2, false, TestCluster.LISTENER);

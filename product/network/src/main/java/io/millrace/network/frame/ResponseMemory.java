@@ -3,7 +3,6 @@ package io.millrace.network.frame;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestHeader;
 import io.millrace.protocol.operation.OperationCall;
-import io.millrace.protocol.released.ReleasedFields;
 import io.millrace.protocol.state.BudgetUsage;
 import io.millrace.security.admission.Requester;
 import io.millrace.security.admission.SharedBudget;
@@ -117,9 +116,8 @@ public final class ResponseMemory {
     /** The memory for a response that has turned out to be large, whatever its API key. */
     public Reservation reservationForLarge(ApiRequest request, int frameBytes, SharedBudget.Account account) {
         RequestHeader header = request.header();
-        Optional<OperationCall> call = header.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS
-                ? OperationCall.in(request.body()).or(() -> ReleasedFields.REGISTRY.call(request.body()))
-                : Optional.empty();
+        Optional<OperationCall> call =
+                header.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS ? OperationCall.in(request.body()) : Optional.empty();
         if (call.isPresent()) {
             return new Reservation(
                     FIRST_OPERATION + Math.floorMod(call.get().name().hashCode(), OPERATION_KINDS),

@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 /**
  * The groups of users in a cluster.
  *
- * @param isSupported whether the brokers and the feature level allow groups. If not, all groups are inactive
+ * @param isSupported false for Apache Kafka, which has no groups. If not, all groups are inactive
  * @param readsTokens whether a listener of the broker that answered takes groups from tokens
  * @param byUser the groups that the cluster stores
  * @param inactive groups that match nobody, because their ACLs were stored before they could
@@ -39,7 +39,7 @@ public record UserGroupsReport(
         }
     }
 
-    /** Also works with Apache Kafka and with brokers that have no groups. */
+    /** Also works with Apache Kafka. */
     public static UserGroupsReport of(OperationClient operations) {
         return operations
                 .find(TYPE, new Empty())
@@ -58,7 +58,7 @@ public record UserGroupsReport(
             String start = "Group:" + group + " matches no client";
             if (!isSupported) {
                 return Optional.of(
-                        start + ": groups need Millrace with feature level 10. See 'millrace cluster upgrade'.");
+                        start + ": the cluster has no groups of users. It is Apache Kafka, or an older Millrace.");
             }
             if (waiting.contains(group)) {
                 return Optional.of(

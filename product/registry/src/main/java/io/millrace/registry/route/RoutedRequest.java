@@ -3,7 +3,6 @@ package io.millrace.registry.route;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryResponse;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.registry.rest.Routes;
 import io.millrace.security.acl.ClientAccess;
@@ -138,10 +137,6 @@ final class RoutedRequest {
     }
 
     private CompletableFuture<RegistryResponse> sendWithoutTopic(ClusterImage image) {
-        if (image.featureLevel() < FeatureLevel.SCHEMAS) {
-            return CompletableFuture.completedFuture(RegistryErrors.of(
-                    501, FeatureLevel.tooLowMessage("The schema registry", FeatureLevel.SCHEMAS, image)));
-        }
         return needsTopic
                 ? CompletableFuture.completedFuture(createTopic(image))
                 : parts.local()

@@ -204,9 +204,6 @@ class RegistryRouterTest {
     void namesTheCauseWhenItGivesUp() throws Exception {
         metadata.image = ledBy(-1);
         assertThat(router(0).submit(ANN, READ).get().body()).contains("\"error_code\":50003", "has no leader");
-
-        metadata.image = image(FeatureLevel.SCHEMAS - 1, List.of());
-        assertThat(router(60_000).submit(ANN, READ).get().body()).contains("\"error_code\":50101", "cluster upgrade");
     }
 
     @Test
@@ -259,19 +256,17 @@ class RegistryRouterTest {
 
     private static ClusterImage ledBy(int leader) {
         var partition = new PartitionImage(List.of(0, 1), List.of(0, 1), leader, 0, 0);
-        return image(
-                FeatureLevel.SCHEMAS,
-                List.of(new TopicImage(
-                        InternalTopics.SCHEMAS, InternalTopics.schemasId(1), TreePVector.singleton(partition))));
+        return image(List.of(
+                new TopicImage(InternalTopics.SCHEMAS, InternalTopics.schemasId(1), TreePVector.singleton(partition))));
     }
 
-    private static ClusterImage image(int featureLevel, List<TopicImage> topics) {
-        return ClusterImage.of(1, Uuid.ONE_UUID, featureLevel, List.of(), topics, HashTreePMap.empty(), 0);
+    private static ClusterImage image(List<TopicImage> topics) {
+        return ClusterImage.of(1, Uuid.ONE_UUID, FeatureLevel.LATEST, List.of(), topics, HashTreePMap.empty(), 0);
     }
 
     /** Catches up with {@link #latest} when it is asked to. */
     private static final class Metadata implements MetadataLog {
-        volatile ClusterImage image = RegistryRouterTest.image(FeatureLevel.SCHEMAS, List.of());
+        volatile ClusterImage image = RegistryRouterTest.image(List.of());
         volatile @Nullable ClusterImage latest;
 
         /** If it is set, the test completes the calls of {@link #latest()}. */

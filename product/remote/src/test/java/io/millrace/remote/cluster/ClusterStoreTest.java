@@ -2,7 +2,6 @@ package io.millrace.remote.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
@@ -14,7 +13,6 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritedLog;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.config.AgreedStore;
 import io.millrace.metadata.config.AgreedStore.Marker;
@@ -28,7 +26,6 @@ import io.millrace.remote.store.ObjectStore;
 import io.millrace.remote.store.StoreLocation;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,17 +48,13 @@ class ClusterStoreTest {
 
     ClusterStoreTest(@TempDir Path directory) throws IOException {
         metadata = LocalMetadataLog.open(directory);
-        apply(new CreateCluster(new Uuid(7, 7), FeatureLevel.SELF_REPAIR));
+        apply(new CreateCluster(new Uuid(7, 7), FeatureLevel.LATEST));
         apply(new RegisterBroker(new BrokerRegistration(
                 0, new Uuid(0, 3), 0, List.of(), null, FeatureLevelRange.KNOWN, List.of(), BrokerState.UNFENCED)));
     }
 
     private void apply(MetadataCommand command) {
         assertThat(metadata.submit(command).join().result()).isNotInstanceOf(CommandResult.Refused.class);
-    }
-
-    private void upgrade() {
-        apply(new RaiseFeatureLevel(FeatureLevel.TIERED_STORAGE));
     }
 
     private void createTieredTopic() {
@@ -88,23 +81,7 @@ class ClusterStoreTest {
     }
 
     @Test
-    void writesAndAnnouncesNothingUntilTheFeatureLevelIsRaised() {
-        long version = metadata.image().version();
-        var _ = follow(0, Optional.of(URL));
-
-        assertThatThrownBy(() -> store(bucket, URL).check()).hasMessageContaining("millrace cluster upgrade");
-        assertThat(metadata.image().version()).isEqualTo(version);
-        assertThat(bucket.keys()).isEmpty();
-
-        upgrade();
-
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> AgreedStore.obstacle(metadata.image(), 1, URL).isEmpty());
-    }
-
-    @Test
     void refusesAnotherStoreAtTheSameUrl() throws IOException {
-        upgrade();
         store(bucket, URL).check();
         MemoryObjectStore other = new MemoryObjectStore(() -> 0);
         ClusterStore misled = store(other, URL);
@@ -123,7 +100,6 @@ class ClusterStoreTest {
 
     @Test
     void keepsTheFirstMarkerOnceTheStoreHasRecords() {
-        upgrade();
         Marker first = new Marker(URL, "c/markers/1");
         apply(first.proposal());
         apply(new Marker(URL, "c/markers/2").proposal());
@@ -141,7 +117,6 @@ class ClusterStoreTest {
 
     @Test
     void stopsRunningBrokersThatCannotServeTheTieredTopics() {
-        upgrade();
         CompletableFuture<String> right = follow(0, Optional.of(URL));
         CompletableFuture<String> without = follow(1, Optional.empty());
         CompletableFuture<String> wrong = follow(2, Optional.of("s3://other"));
@@ -157,7 +132,6 @@ class ClusterStoreTest {
 
     @Test
     void checkFindsChangedBytesAndCountsItsRequests() throws IOException {
-        upgrade();
         FaultyObjectStore faulty = new FaultyObjectStore(bucket, 1);
         CountingStore counting = new CountingStore(faulty);
         ClusterStore store = store(counting, URL);

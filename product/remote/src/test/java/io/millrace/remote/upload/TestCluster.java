@@ -64,7 +64,7 @@ final class TestCluster {
             throws IOException {
         this.objects = objects;
         faults = new FaultyObjectStore(objects, 1);
-        metadata.apply(new CreateCluster(clusterId, FeatureLevel.TIERED_STORAGE));
+        metadata.apply(new CreateCluster(clusterId, FeatureLevel.LATEST));
         for (int id = 0; id < 2; id++) {
             metadata.apply(new RegisterBroker(new BrokerRegistration(
                     id,

@@ -16,7 +16,7 @@ import org.apache.kafka.common.protocol.types.RawTaggedField;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request for checked batches of any replica, from feature level 7 on. It travels as a tagged field (KIP-482) of a follower's Fetch
+ * A request for checked batches of any replica. It travels as a tagged field (KIP-482) of a follower's Fetch
  * without partitions, so that it has the authentication of replication. The response has a field with the same tag. Big-endian.
  *
  * <pre>

@@ -80,7 +80,7 @@ final class FollowerPartition {
          */
         boolean throttle(FollowerPartition partition, ByteBuffer batches, long highWatermark);
 
-        /** Asks the leader to check its log from an offset on. Completes when it has, and at once below feature level 7. */
+        /** Asks the leader to check its log from an offset on. Completes when it has. */
         CompletableFuture<Void> checkAtLeader(FollowerPartition partition, long offset);
 
         /** Whether the partition's log directory is full, and its leader knows not to wait for this replica. */

@@ -1,6 +1,5 @@
 package io.millrace.replication.follower;
 
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.throttle.ByteRate;
@@ -239,9 +238,6 @@ final class ReplicaFetcher implements FollowerPartition.Fetcher {
     /** The leader checks what it copies, so the copy itself is not needed. */
     @Override
     public CompletableFuture<Void> checkAtLeader(FollowerPartition partition, long offset) {
-        if (environment.metadata().image().featureLevel() < FeatureLevel.SELF_REPAIR) {
-            return CompletableFuture.completedFuture(null);
-        }
         TopicIdPartition id = partition.partition().id();
         return new CopyRequest(id.topicId(), id.partition(), offset, Long.MAX_VALUE)
                 .send(environment.leaders(), replicaState.get().replicaId(), leaderId)

@@ -4,7 +4,6 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.Deletion;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.InSyncChange;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.protocol.RecordBatchFormat;
@@ -484,10 +483,7 @@ public final class Partition {
     /** Decides the next step of the comparison, if there is one. */
     public void checkComparison(ClusterImage image, long nowNanos, long timeoutNanos) {
         if (isComparing()) {
-            // Below this level followers report nothing, and a lost end is repaired like other damage.
-            Map<Integer, BrokerRegistration> brokers =
-                    image.featureLevel() >= FeatureLevel.DISK_FAULTS ? image.brokers() : Map.of();
-            shell.handle(new ComparisonChecked(nowNanos, timeoutNanos, brokers, allowsUncleanElections(image)));
+            shell.handle(new ComparisonChecked(nowNanos, timeoutNanos, image.brokers(), allowsUncleanElections(image)));
         }
     }
 

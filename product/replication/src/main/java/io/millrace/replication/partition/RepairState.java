@@ -6,8 +6,6 @@ public enum RepairState {
     REPAIRING,
     /** A replica that may be intact is absent, or the last attempt has failed. The broker tries again. */
     WAITING_FOR_REPLICA,
-    /** The partition has other replicas, but the feature level of the cluster is too low to ask them. */
-    NEEDS_FEATURE_LEVEL,
     /** All replicas have answered, and none has the damaged offsets. */
     NO_INTACT_COPY
 }

@@ -1,7 +1,6 @@
 package io.millrace.replication.repair;
 
 import io.millrace.metadata.BrokerRegistration;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
@@ -157,9 +156,6 @@ final class DamagedReplica {
         return switch (round.state()) {
             case NO_INTACT_COPY ->
                 "no replica has an intact copy. 'millrace topic give-up " + id.topic() + "' shows the offsets";
-            case NEEDS_FEATURE_LEVEL ->
-                "the brokers " + round.undecided() + " may have an intact copy, but repairs need feature level "
-                        + FeatureLevel.SELF_REPAIR + ". 'millrace cluster upgrade' shows how to raise it";
             case WAITING_FOR_REPLICA, REPAIRING ->
                 round.undecided().isEmpty()
                         ? "the object store may have them in a segment or a restore point, but they could not be copied. See the log of broker "
@@ -231,7 +227,6 @@ final class DamagedReplica {
         boolean matters = !damaged || image().replicas().size() > 1;
         if (self == null
                 || !matters
-                || metadata.image().featureLevel() < FeatureLevel.SELF_REPAIR
                 || image().isDamaged(self.id()) == damaged
                 || !reporting.compareAndSet(false, true)) {
             return;

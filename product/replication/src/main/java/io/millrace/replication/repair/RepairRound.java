@@ -1,7 +1,6 @@
 package io.millrace.replication.repair;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.replication.partition.RepairState;
 import io.millrace.storage.LogRepairs;
@@ -24,7 +23,6 @@ final class RepairRound {
 
     private final Deque<Attempt> attempts = new ArrayDeque<>();
     private final NavigableSet<Integer> undecided = new TreeSet<>();
-    private final boolean mayAsk;
     private boolean hasRepaired;
 
     record Attempt(int brokerId, boolean mayMerge) {
@@ -34,7 +32,6 @@ final class RepairRound {
     }
 
     RepairRound(ClusterImage image, PartitionImage partition, int self) {
-        mayAsk = image.featureLevel() >= FeatureLevel.SELF_REPAIR;
         List<Integer> others = partition.replicas().stream()
                 .filter(id -> id != self)
                 .sorted(Comparator.<Integer, Boolean>comparing(partition::isDamaged)
@@ -43,13 +40,8 @@ final class RepairRound {
         for (int id : others) {
             // A fenced broker may still answer. One that was removed from the cluster does not come back with its
             // records.
-            if (!image.brokers().containsKey(id)) {
-                continue;
-            }
-            if (mayAsk) {
+            if (image.brokers().containsKey(id)) {
                 attempts.add(new Attempt(id, false));
-            } else {
-                undecided.add(id);
             }
         }
     }
@@ -92,6 +84,6 @@ final class RepairRound {
         if (undecided.isEmpty()) {
             return RepairState.NO_INTACT_COPY;
         }
-        return mayAsk ? RepairState.WAITING_FOR_REPLICA : RepairState.NEEDS_FEATURE_LEVEL;
+        return RepairState.WAITING_FOR_REPLICA;
     }
 }

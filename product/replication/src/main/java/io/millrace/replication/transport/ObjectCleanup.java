@@ -1,7 +1,6 @@
 package io.millrace.replication.transport;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.RackSettings;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.replication.follower.ReplicationEnvironment;
@@ -60,7 +59,7 @@ final class ObjectCleanup {
 
     private void startIfNeeded() {
         ClusterImage image = environment.metadata().image();
-        if (!image.isLowestActiveBroker(brokerId) || image.featureLevel() < FeatureLevel.RACK_TRAFFIC) {
+        if (!image.isLowestActiveBroker(brokerId)) {
             mayHaveObjects.set(true);
             schedule();
         } else if (mayHaveObjects.getAndSet(false)) {

@@ -3,7 +3,6 @@ package io.millrace.rest.queue;
 import com.google.common.collect.Sets;
 import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.http.HttpAnswer;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.RestRoute;
@@ -54,10 +53,6 @@ public final class QueueRoutes {
 
     private static CompletableFuture<HttpAnswer> receive(
             RestCall call, PollSteps.Pool pool, QueueMemberships memberships) {
-        if (call.image().featureLevel() < FeatureLevel.QUEUES) {
-            throw new RestException(
-                    503, FeatureLevel.tooLowMessage("A queue over HTTP", FeatureLevel.QUEUES, call.image()));
-        }
         // The port notices that a client is gone only after its body has been read.
         return call.http().wholeBody(IGNORED_BODY_BYTES_MAX).thenCompose(body -> {
             if (!List.of("", "{}", "null").contains(Utils.utf8(body).strip())) {

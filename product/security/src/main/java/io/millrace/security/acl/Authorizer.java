@@ -1,7 +1,6 @@
 package io.millrace.security.acl;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.protocol.TokenPrincipal;
@@ -160,10 +159,7 @@ public final class Authorizer {
     /** Uses the ACLs and the groups of this image from now on. */
     public void update(ClusterImage image) {
         AccessImage access = image.access();
-        update(
-                access.acls(),
-                image.featureLevel() >= FeatureLevel.USER_GROUPS ? access.groups() : null,
-                access.enforced());
+        update(access.acls(), access.groups(), access.enforced());
     }
 
     /** Uses these ACLs from now on. Those for groups match nobody. */

@@ -59,8 +59,7 @@ public final class AuthorizerUpdates implements MetadataLog.ImageListener {
     }
 
     private static boolean changesAccess(ClusterImage before, ClusterImage after) {
-        return before.featureLevel() != after.featureLevel()
-                || before.access().enforced() != after.access().enforced()
+        return before.access().enforced() != after.access().enforced()
                 || !before.access().acls().equals(after.access().acls())
                 || !before.access().groups().equals(after.access().groups());
     }

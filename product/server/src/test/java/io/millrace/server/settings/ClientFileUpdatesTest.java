@@ -33,7 +33,7 @@ class ClientFileUpdatesTest {
         Path file = Files.writeString(directory.resolve("client.properties"), text);
         var updates = new ClientFileUpdates(file, OWN, Runnable::run);
         ClusterImage image = CommandProcessor.apply(
-                        ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 2), FeatureLevel.SINGLE_NODE))
+                        ClusterImage.EMPTY, new CreateCluster(new Uuid(1, 2), FeatureLevel.LATEST))
                 .image();
         for (int id = 0; id < 3; id++) {
             var endpoints = List.of(endpoint(id, id < 2 ? SecurityProtocol.SASL_SSL : SecurityProtocol.PLAINTEXT));

@@ -6,7 +6,6 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
@@ -39,11 +38,6 @@ public record CountCopyOperation(MetadataLog metadata)
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER, AclOperation.ALTER_CONFIGS);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.STANDBY;
     }
 
     @Override

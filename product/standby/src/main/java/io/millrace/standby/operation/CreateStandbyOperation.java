@@ -5,7 +5,6 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
@@ -51,11 +50,6 @@ public record CreateStandbyOperation(MetadataLog metadata)
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER, AclOperation.ALTER_CONFIGS);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.STANDBY;
     }
 
     @Override

@@ -5,7 +5,6 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StandbyMarks;
@@ -38,11 +37,6 @@ public record PromoteStandbyOperation(MetadataLog metadata)
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER, AclOperation.ALTER_CONFIGS);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.STANDBY;
     }
 
     @Override

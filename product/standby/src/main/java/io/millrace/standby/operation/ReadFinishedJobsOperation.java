@@ -11,7 +11,6 @@ import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.coordinator.share.StateBatch;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
@@ -41,11 +40,6 @@ public record ReadFinishedJobsOperation(MetadataLog metadata, ShareStateStore st
     @Override
     public Permission permission() {
         return Permission.onCluster(AclOperation.ALTER);
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.STANDBY;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.millrace.broker.api.acls;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.RequestContext;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateAcls;
@@ -79,10 +78,7 @@ public record CreateAclsHandler(MetadataLog metadata, Authorizer authorizer)
     }
 
     private CompletableFuture<ApiError> keepAccess(KafkaPrincipal creator) {
-        // With an older feature level, the command below fails. A new super user would then lock out all others.
-        if (authorizer.isEnforced()
-                || metadata.image().access().enforced()
-                || metadata.image().featureLevel() < FeatureLevel.ACCESS) {
+        if (authorizer.isEnforced() || metadata.image().access().enforced()) {
             return CompletableFuture.completedFuture(ApiError.NONE);
         }
         String superUser = creator.toString();

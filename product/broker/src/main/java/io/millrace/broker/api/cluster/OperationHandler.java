@@ -8,7 +8,6 @@ import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.protocol.operation.OperationCall;
 import io.millrace.protocol.operation.OperationReply;
-import io.millrace.protocol.released.ReleasedEncoding;
 import io.millrace.security.admission.Charge;
 import io.millrace.security.admission.OverBudgetException;
 import io.millrace.security.admission.Requester;
@@ -21,8 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.function.Function;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
@@ -49,29 +48,25 @@ public final class OperationHandler<Q extends ApiMessage> extends ForwardingHand
 
     public static List<ApiHandler<?>> before(List<ApiHandler<?>> handlers, OperationDispatcher operations) {
         return handlers.stream()
-                .<ApiHandler<?>>map(each ->
-                        ReleasedEncoding.KEYS.contains(each.key()) ? new OperationHandler<>(each, operations) : each)
+                .<ApiHandler<?>>map(each -> each.key() == ApiKeys.INCREMENTAL_ALTER_CONFIGS
+                        ? new OperationHandler<>(each, operations)
+                        : each)
                 .toList();
     }
 
     @Override
     public CompletionStage<? extends @Nullable ApiMessage> handle(RequestContext context, Q request) {
-        var response = OperationCall.in(request).flatMap(call -> submit(context, call, OperationReply::response));
-        for (ReleasedEncoding released : ReleasedEncoding.all()) {
-            response = response.or(() -> released.call(request)
-                    .flatMap(call -> submit(context, call, reply -> released.response(request, reply))));
-        }
+        var response = OperationCall.in(request).flatMap(call -> submit(context, call));
         return response.isPresent() ? response.get() : handler.handle(context, request);
     }
 
     /** Returns empty if this broker does not have the operation. */
-    private Optional<CompletableFuture<ApiMessage>> submit(
-            RequestContext request, OperationCall call, Function<OperationReply, ApiMessage> encoding) {
+    private Optional<CompletableFuture<ApiMessage>> submit(RequestContext request, OperationCall call) {
         var context = new OperationContext(
                 operations, request.access(), request.mayBeBroker(), count -> request.mayChangePartitions(count, true));
         return operations
                 .find(call.name())
-                .map(operation -> admit(request, operation, context, call).thenApply(encoding));
+                .map(operation -> admit(request, operation, context, call).thenApply(OperationReply::response));
     }
 
     /** Checks the permission on the cluster, and charges the memory of the call until it has ended. */

@@ -5,7 +5,6 @@ import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.ListenerView;
 import io.millrace.broker.api.OfflineReplicas;
 import io.millrace.broker.api.RequestContext;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataLog;
@@ -109,7 +108,7 @@ public record UpdateFeaturesHandler(MetadataLog metadata) implements ApiHandler<
 
     private Optional<String> ownLevelError(byte type, short level) {
         int current = metadata.image().featureLevel();
-        if (level < FeatureLevel.SINGLE_NODE || level < current) {
+        if (level < current) {
             return Optional.of("Can't downgrade the version of this feature. It is " + current + ".");
         }
         return level > current && type != UPGRADE ? Optional.of(NO_DOWNGRADE) : Optional.empty();

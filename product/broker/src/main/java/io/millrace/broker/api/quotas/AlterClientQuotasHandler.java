@@ -3,12 +3,9 @@ package io.millrace.broker.api.quotas;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.RequestContext;
-import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.ClientQuotaChange;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.team.TeamLimits;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -53,27 +50,12 @@ public record AlterClientQuotasHandler(MetadataLog metadata) implements ApiHandl
                 if (changes.remove(entity) != null || errors.containsKey(entity)) {
                     throw new InvalidRequestException("Ignoring duplicate entity " + entity);
                 }
-                if (TeamLimits.isPrefix(entity)) {
-                    requireLevelOfLimits();
-                }
                 changes.put(entity, QuotaChanges.change(entity, entry));
             } catch (ApiException e) {
                 errors.put(entity, ApiError.fromThrowable(e));
             }
         }
         return new Plan(List.copyOf(changes.values()), errors);
-    }
-
-    /** Older brokers would store the limits, and apply other commands without regard to them. */
-    private void requireLevelOfLimits() {
-        if (metadata.image().featureLevel() >= FeatureLevel.TEAM_LIMITS) {
-            return;
-        }
-        ClusterImage latest = CommandResults.latestImage(metadata).join();
-        if (latest.featureLevel() < FeatureLevel.TEAM_LIMITS) {
-            throw new InvalidRequestException(
-                    FeatureLevel.tooLowMessage("A limit for a prefix", FeatureLevel.TEAM_LIMITS, latest));
-        }
     }
 
     private CompletableFuture<AlterClientQuotasResponseData> apply(Plan plan, boolean validateOnly) {

@@ -10,7 +10,6 @@ import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
 import io.millrace.coordinator.share.delivery.Redrive.Letter;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.protocol.operation.OperationType;
@@ -74,11 +73,6 @@ public record ListDeadLettersOperation(ShareRequests requests)
     @Override
     public Permission permission() {
         return Permission.PER_RESOURCE;
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.QUEUES;
     }
 
     @Override

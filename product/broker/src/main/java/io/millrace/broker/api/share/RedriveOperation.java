@@ -13,7 +13,6 @@ import io.millrace.coordinator.share.ShareStateResult;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.coordinator.share.delivery.Redrive;
 import io.millrace.coordinator.share.delivery.Redrive.Letter;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.RedriveCounts;
 import java.io.IOException;
@@ -51,11 +50,6 @@ public record RedriveOperation(ShareStateStore states, ShareRequests requests, L
     @Override
     public Permission permission() {
         return Permission.PER_RESOURCE;
-    }
-
-    @Override
-    public int featureLevel() {
-        return FeatureLevel.QUEUES;
     }
 
     @Override

@@ -3,7 +3,6 @@ package io.millrace.broker.api.transactions;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.SkipProducerIds;
 import io.millrace.metadata.MetadataLog;
@@ -63,7 +62,7 @@ public final class ProducerIds {
     private CompletableFuture<Void> skipOnce() {
         ClusterImage image = metadata.image();
         BrokerRegistration broker = image.brokers().get(brokerId);
-        if (hasSkipped || broker == null || image.featureLevel() < FeatureLevel.IDENTITIES) {
+        if (hasSkipped || broker == null) {
             return CompletableFuture.allOf();
         }
         return metadata.submit(new SkipProducerIds(broker.incarnation().getLeastSignificantBits()))

@@ -3,10 +3,8 @@ package io.millrace.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.nio.file.Path;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
@@ -56,7 +54,6 @@ class DescribeClusterHandlerTest {
 
     @Test
     void reportsUnregisteredMemberAsFencedBroker() throws Exception {
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
         cluster.apply(new AdmitBroker(3, Uuid.randomUuid(), "[::1]:9", "r", FeatureLevelRange.KNOWN));
         assertThat(cluster(2, new DescribeClusterRequestData()).brokers()).hasSize(1);
         DescribeClusterBroker expected = cluster(2, new DescribeClusterRequestData().setIncludeFencedBrokers(true))

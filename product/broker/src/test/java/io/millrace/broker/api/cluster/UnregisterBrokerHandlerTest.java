@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.nio.file.Path;
 import org.apache.kafka.common.message.UnregisterBrokerRequestData;
 import org.apache.kafka.common.message.UnregisterBrokerResponseData;
@@ -31,10 +29,6 @@ class UnregisterBrokerHandlerTest {
         cluster.close();
     }
 
-    private void raiseToClusterLevel() {
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
-    }
-
     private short unregister(int id) throws Exception {
         return TestCluster.send(
                         new UnregisterBrokerHandler(cluster.metadata),
@@ -46,7 +40,6 @@ class UnregisterBrokerHandlerTest {
 
     @Test
     void unregistersFencedBrokersOnly() throws Exception {
-        raiseToClusterLevel();
         assertThat(unregister(9)).isEqualTo(Errors.BROKER_ID_NOT_REGISTERED.code());
         assertThat(unregister(3)).isEqualTo(Errors.INVALID_REQUEST.code());
         cluster.changeState(3, BrokerState.FENCED);

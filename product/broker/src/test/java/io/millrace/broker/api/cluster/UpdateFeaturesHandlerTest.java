@@ -115,19 +115,21 @@ class UpdateFeaturesHandlerTest {
     }
 
     @Test
-    void raisesButNeverLowersFeatureLevel() throws Exception {
+    void raisesButNeverLowersFeatureLevel(@TempDir Path directory) throws Exception {
+        cluster.close();
+        cluster = TestCluster.start(directory, FeatureLevel.LATEST - 1);
         String feature = ApiVersionsHandler.FEATURE;
         assertThat(update(2, "metadata.version", 20, false).errorCode())
                 .isEqualTo(Errors.INVALID_UPDATE_VERSION.code());
         assertThat(update(2, feature, FeatureLevel.LATEST + 1, true).errorCode())
                 .isEqualTo(Errors.INVALID_UPDATE_VERSION.code());
-        assertThat(update(2, feature, FeatureLevel.CLUSTER, true).errorCode()).isZero();
-        assertThat(cluster.metadata.image().featureLevel()).isEqualTo(FeatureLevel.SINGLE_NODE);
-        UpdateFeaturesResponseData raised = update(1, feature, FeatureLevel.CLUSTER, false);
+        assertThat(update(2, feature, FeatureLevel.LATEST, true).errorCode()).isZero();
+        assertThat(cluster.metadata.image().featureLevel()).isEqualTo(FeatureLevel.LATEST - 1);
+        UpdateFeaturesResponseData raised = update(1, feature, FeatureLevel.LATEST, false);
         assertThat(raised.errorCode()).isZero();
         assertThat(raised.results()).hasSize(1);
-        assertThat(cluster.metadata.image().featureLevel()).isEqualTo(FeatureLevel.CLUSTER);
-        assertThat(update(2, feature, FeatureLevel.SINGLE_NODE, false).errorCode())
+        assertThat(cluster.metadata.image().featureLevel()).isEqualTo(FeatureLevel.LATEST);
+        assertThat(update(2, feature, FeatureLevel.LATEST - 1, false).errorCode())
                 .isEqualTo(Errors.INVALID_UPDATE_VERSION.code());
     }
 }

@@ -3,10 +3,8 @@ package io.millrace.broker.api.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.controller.QuorumState;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,7 +24,6 @@ class VoterChangesTest {
     @Test
     void rejectsAddingObserverThatIsAlreadyEligible(@TempDir Path directory) throws Exception {
         try (TestCluster cluster = TestCluster.start(directory)) {
-            cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
             cluster.apply(new AdmitBroker(3, DIRECTORY, "h:1", null, FeatureLevelRange.KNOWN));
             QuorumState quorum = new QuorumState(0, 1, 1, List.of(new QuorumState.Member(3, DIRECTORY, false, 1, 0)));
             VoterChanges changes = new VoterChanges(cluster.metadata, () -> CompletableFuture.completedFuture(quorum));

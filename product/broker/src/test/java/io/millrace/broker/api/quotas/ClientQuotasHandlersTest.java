@@ -3,8 +3,6 @@ package io.millrace.broker.api.quotas;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -60,7 +58,6 @@ class ClientQuotasHandlersTest {
 
     @Test
     void returnsQuotasThatWereSet() throws Exception {
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.ACCESS));
         assertThat(alter(false, entry("user", "x", "producer_byte_rate", 1000))).containsExactly(Errors.NONE);
 
         assertThat(quotas(1, "user").entries().getFirst().values())
@@ -70,7 +67,6 @@ class ClientQuotasHandlersTest {
 
     @Test
     void changesNothingWhenOnlyValidating() throws Exception {
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.ACCESS));
         assertThat(alter(true, entry("user", "x", "producer_byte_rate", 1000))).containsExactly(Errors.NONE);
 
         assertThat(quotas(1, "user").entries()).isEmpty();
@@ -78,7 +74,6 @@ class ClientQuotasHandlersTest {
 
     @Test
     void appliesValidEntriesBesideInvalidOnes() throws Exception {
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.ACCESS));
         assertThat(alter(
                         false,
                         entry("user", "x", "producer_byte_rate", 1000),

@@ -4,9 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.FetchRequests;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RemoteLogChange;
 import io.millrace.metadata.remote.RemoteLog;
 import io.millrace.protocol.state.StateBudget;
@@ -103,7 +101,6 @@ class IncrementalFetchTest {
 
     @Test
     void uploadsDoNotCountAsAChangeOfTheMetadata() {
-        broker.cluster.apply(new RaiseFeatureLevel(FeatureLevel.TIERED_STORAGE));
         long before = broker.replicas.fetchVersion();
         broker.configure("t", Map.of("remote.storage.enable", "true"));
         long configured = broker.replicas.fetchVersion();

@@ -7,7 +7,6 @@ import io.millrace.broker.api.FakeTransactionCoordinators.PendingRequest;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.protocol.TransactionMarker;
 import io.millrace.storage.TransactionVerificationState;
 import io.millrace.storage.verification.Verification;
@@ -267,7 +266,6 @@ class TransactionalProduceTest {
 
     @Test
     void cancelsVerificationWhenLeadershipIsLost() throws Exception {
-        broker.cluster.apply(new RaiseFeatureLevel(2));
         replicate(0, 1);
         var results = sendToReplicated();
         PendingRequest request = broker.coordinators.next();

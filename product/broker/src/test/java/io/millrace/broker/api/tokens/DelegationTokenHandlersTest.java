@@ -3,8 +3,6 @@ package io.millrace.broker.api.tokens;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetDelegationToken;
 import io.millrace.metadata.access.DelegationTokenImage;
 import io.millrace.security.acl.Authorizer;
@@ -53,7 +51,6 @@ class DelegationTokenHandlersTest {
     void start(@TempDir Path directory) throws Exception {
         authorizer.update(List.of(), true);
         cluster = TestCluster.start(directory);
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.ACCESS));
         DelegationTokens secrets = new DelegationTokens(
                 "key", () -> cluster.metadata.image().access().tokens());
         requests = new TokenRequests(cluster.metadata, secrets, 10 * HOUR_MS, HOUR_MS);

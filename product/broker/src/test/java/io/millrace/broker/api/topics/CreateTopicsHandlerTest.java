@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
@@ -26,7 +27,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.pcollections.HashTreePMap;
 
 class CreateTopicsHandlerTest {
     private TestCluster cluster;
@@ -69,8 +69,8 @@ class CreateTopicsHandlerTest {
         assertThat(config(result, "retention.ms").configSource()).isEqualTo(ConfigSource.TOPIC_CONFIG.id());
         assertThat(config(result, "cleanup.policy").value()).isEqualTo("delete");
         assertThat(config(result, "cleanup.policy").configSource()).isEqualTo(ConfigSource.DEFAULT_CONFIG.id());
-        assertThat(cluster.metadata.image().configs().values())
-                .containsOnly(HashTreePMap.singleton("retention.ms", "1000"));
+        assertThat(cluster.metadata.image().configs(new ConfigResource(ConfigResource.Type.TOPIC, "a")))
+                .isEqualTo(Map.of("retention.ms", "1000"));
     }
 
     @Test

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.BrokerState;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.PartitionImage;
 import java.nio.file.Path;
 import java.util.List;
@@ -33,7 +31,6 @@ class ElectLeadersHandlerTest {
         for (int id = 1; id < 4; id++) {
             cluster.register(id, false, TestCluster.LISTENER);
         }
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
         cluster.create("t", List.of(List.of(0, 1)), Map.of());
     }
 

@@ -3,10 +3,8 @@ package io.millrace.broker.api.topics;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -47,10 +45,6 @@ class PartitionReassignmentHandlersTest {
         cluster.close();
     }
 
-    private void raiseToClusterLevel() {
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.CLUSTER));
-    }
-
     private AlterPartitionReassignmentsResponseData reassign(int index, @Nullable List<Integer> replicas)
             throws Exception {
         ReassignableTopic topic = new ReassignableTopic()
@@ -79,7 +73,6 @@ class PartitionReassignmentHandlersTest {
 
     @Test
     void startsListsAndCancelsReassignment() throws Exception {
-        raiseToClusterLevel();
         cluster.create("t", List.of(List.of(0, 1), List.of(0, 1)), Map.of());
         assertThat(onlyError(reassign(0, List.of(2, 3)))).isZero();
         OngoingPartitionReassignment expected = new OngoingPartitionReassignment()
@@ -102,7 +95,6 @@ class PartitionReassignmentHandlersTest {
     /** KIP-1066. */
     @Test
     void cordonedBrokerKeepsReplicasButGetsNoNewOnes() throws Exception {
-        raiseToClusterLevel();
         cluster.create("t", List.of(List.of(0, 1)), Map.of());
         cordon(1);
         cordon(2);
@@ -113,7 +105,6 @@ class PartitionReassignmentHandlersTest {
 
     @Test
     void keepsExplicitReplicationFactorWhenReplicaLeavesCordonedBroker() throws Exception {
-        raiseToClusterLevel();
         Map<String, String> configs = new HashMap<>();
         ExplicitReplicationFactor.markExplicit(configs);
         cluster.create("t", List.of(List.of(0, 1, 2)), configs);
@@ -132,11 +123,5 @@ class PartitionReassignmentHandlersTest {
         ConfigResource resource = new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(broker));
         cluster.apply(
                 new ChangeConfigs(List.of(new ConfigChange(resource, Map.of("cordoned.log.dirs", "*"), List.of()))));
-    }
-
-    @Test
-    void rejectsReassignmentBelowClusterFeatureLevel() throws Exception {
-        cluster.create("t", List.of(List.of(0, 1)), Map.of());
-        assertThat(reassign(0, List.of(1)).errorCode()).isEqualTo(Errors.UNSUPPORTED_VERSION.code());
     }
 }

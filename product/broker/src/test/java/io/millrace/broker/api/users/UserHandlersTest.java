@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.TestCluster;
-import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import java.nio.file.Path;
 import java.util.List;
 import org.apache.kafka.common.message.AlterUserScramCredentialsRequestData;
@@ -50,16 +48,13 @@ class UserHandlersTest {
     }
 
     @Test
-    void rejectsUsersBelowTheirFeatureLevel() throws Exception {
-        assertThat(set(password())).isEqualTo(Errors.UNSUPPORTED_VERSION);
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.USERS));
+    void storesAUser() throws Exception {
         assertThat(set(password())).isEqualTo(Errors.NONE);
         assertThat(cluster.metadata.image().users()).containsOnlyKeys("ann");
     }
 
     @Test
     void rejectsOversizedAndEmptyCredentials() throws Exception {
-        cluster.apply(new RaiseFeatureLevel(FeatureLevel.USERS));
         assertThat(set(password().setSalt(new byte[1025]))).isEqualTo(Errors.UNACCEPTABLE_CREDENTIAL);
         assertThat(set(password().setName("a".repeat(1025)))).isEqualTo(Errors.UNACCEPTABLE_CREDENTIAL);
         assertThat(set(password().setSaltedPassword(new byte[0]))).isEqualTo(Errors.UNACCEPTABLE_CREDENTIAL);

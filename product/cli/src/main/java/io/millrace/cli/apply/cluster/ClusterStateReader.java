@@ -12,7 +12,6 @@ import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.report.AdminFacts;
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.admin.SuperUsers;
@@ -210,8 +209,7 @@ public final class ClusterStateReader {
         if (!report.isSupported()) {
             unsupported.put(
                     Section.USER_GROUPS,
-                    "Groups of users need Millrace with feature level " + FeatureLevel.USER_GROUPS
-                            + ". See 'millrace cluster upgrade'.");
+                    "The cluster has no groups of users. It is Apache Kafka, or an older Millrace.");
         }
         inactiveGroups.addAll(report.inactive());
         report.byUser()

@@ -25,7 +25,7 @@ final class BrokerLogKeys {
                                 + " more consumers of a group can read such a topic in parallel."),
                 broker(BrokerConfigs.AUTO_CREATE_TOPICS_ENABLE, BOOLEAN, "true", ValidValues.any())
                         .doc("Creates a topic when a client first uses it. Disable it so that a misspelled name"
-                                + " does not create a topic. A change without a restart needs feature level 9.")
+                                + " does not create a topic.")
                         .clusterWide(),
                 broker(BrokerConfigs.DELETE_TOPIC_ENABLE, BOOLEAN, "true", ValidValues.any())
                         .doc("Allows clients to delete topics. Disable it to protect topics from deletion by mistake."),

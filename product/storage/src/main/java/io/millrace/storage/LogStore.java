@@ -111,7 +111,7 @@ public interface LogStore extends AutoCloseable {
         CompletableFuture<Long> heldFrom(TopicIdPartition partition);
     }
 
-    /** Lets {@code retention.ms} spare the records of a hold, unless other logs need their space. */
+    /** Lets {@code retention.ms} spare the records of a hold. */
     default void holdRetention(RetentionHold hold) {}
 
     /** Flushes all logs, writes the checkpoints, and stops all threads of the store. */

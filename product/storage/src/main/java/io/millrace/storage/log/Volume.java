@@ -381,14 +381,6 @@ public final class Volume {
         return remainingSpace.get() - bytes >= totalBytes / 10;
     }
 
-    /**
-     * Whether a log may keep this much beyond its retention, as estimated from the last check. While less than a tenth of the volume is
-     * free, it may keep a hundredth of the free space. So a small log loses nothing, and such records never fill the volume.
-     */
-    public boolean maySpare(long bytes) {
-        return mayPlanPreallocation(0) || bytes <= remainingSpace.get() / 100;
-    }
-
     /** Whether so little is free that other logs may soon need the preallocated space. The distance to a tenth keeps logs from alternating. */
     public boolean needsPreallocatedSpace() {
         return remainingSpace.get() < totalBytes / 20;

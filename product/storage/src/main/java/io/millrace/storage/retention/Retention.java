@@ -7,6 +7,8 @@ import io.millrace.storage.log.LogState;
 import io.millrace.storage.log.SegmentList;
 import io.millrace.storage.log.Volume;
 import io.millrace.storage.partition.SegmentedLog;
+import io.millrace.storage.retention.RetentionRules.AgedLog;
+import io.millrace.storage.retention.RetentionRules.Step;
 import io.millrace.storage.segment.Segment;
 import io.millrace.system.CheckSchedule;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiFunction;
 import java.util.function.LongConsumer;
 import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.errors.KafkaStorageException;
@@ -29,20 +32,34 @@ final class Retention {
     /**
      * Deletes or evicts the segments of a log that are past their retention.
      *
-     * @param heldFrom as of {@link RetentionHold}
+     * @param hold is asked only if a segment has expired, because its answer may need other brokers
      * @param nextCheck receives the time at which the log needs its next check, unless it changes before
      */
-    static CompletableFuture<?> apply(SegmentedLog log, long heldFrom, EvictionGuard guard, LongConsumer nextCheck) {
-        return apply(log, heldFrom, true, guard, nextCheck);
+    static CompletableFuture<?> apply(
+            SegmentedLog log, RetentionHold hold, EvictionGuard guard, LongConsumer nextCheck) {
+        return examine(log, true, guard, nextCheck, (aged, segments) -> {
+            if (!RetentionRules.deletesByAge(aged, log.volume().expiryMs())) {
+                return takeStep(log, aged, segments, 0);
+            }
+            // The log or its configuration may change during the wait.
+            return hold.heldFrom(log.partition())
+                    .thenCompose(held -> examine(
+                            log, true, guard, nextCheck, (later, present) -> takeStep(log, later, present, held)));
+        });
     }
 
     /** As {@link #apply}, for a tiered log whose remote range has changed. Starts no segment, which would be uploaded in turn. */
     static CompletableFuture<?> evict(SegmentedLog log, EvictionGuard guard) {
-        return apply(log, RetentionHold.NOTHING, false, guard, _ -> {});
+        return examine(log, false, guard, _ -> {}, (_, _) -> CompletableFuture.completedFuture(null));
     }
 
-    private static CompletableFuture<?> apply(
-            SegmentedLog log, long heldFrom, boolean mayRoll, EvictionGuard guard, LongConsumer nextCheck) {
+    /** Reads the ages of a log's segments. Evicts from a tiered log, and passes any other log on. */
+    private static CompletableFuture<?> examine(
+            SegmentedLog log,
+            boolean mayRoll,
+            EvictionGuard guard,
+            LongConsumer nextCheck,
+            BiFunction<AgedLog, SegmentList, CompletableFuture<?>> untiered) {
         LogState state = log.state();
         LogConfig config = state.config();
         long limit = state.retentionLimit();
@@ -53,13 +70,13 @@ final class Retention {
             return CompletableFuture.completedFuture(null);
         }
         List<RetentionRules.SegmentAge> ages = new ArrayList<>();
-        long rollDueMs = CheckSchedule.NEVER_MS;
+        long activeSinceMs = 0;
         for (int i = 0; i < segments.size(); i++) {
             long endOffset = segments.endOf(i, state.end().offset());
             try {
                 ages.add(age(log, segments.get(i), endOffset));
-                if (i == segments.size() - 1) {
-                    rollDueMs = rollDueMs(log, config, segments.get(i));
+                if (i == segments.size() - 1 && config.cleanup().compactionLagMsMax() < Long.MAX_VALUE) {
+                    activeSinceMs = firstRecordMs(log, segments.get(i));
                 }
             } catch (NoSuchFileException e) {
                 nextCheck.accept(CheckSchedule.NOW_MS); // a segment was deleted meanwhile
@@ -72,68 +89,38 @@ final class Retention {
                         new KafkaStorageException("cannot read the age of a segment: " + e.getMessage(), e));
             }
         }
-        nextCheck.accept(Math.min(RetentionRules.nextCheckMs(ages, config), rollDueMs));
-        if (config.tiering().enabled()) {
-            return Eviction.apply(log, config, segments, ages, mayRoll, guard);
-        }
-        long newStart =
-                RetentionRules.newStart(ages, config, start, limit, log.volume().expiryMs());
-        if (newStart > heldFrom) {
-            newStart = sparing(log, ages, newStart, RetentionRules.heldStart(ages, config, start, limit, heldFrom));
-        }
-        if (newStart == start && isPurged(ages.getFirst(), state.start().offset())) {
-            return log.advanceStart(ages.getFirst().endOffset(), ages.getFirst().endOffset());
-        }
-        if (newStart == start) {
-            return rollDueMs > log.volume().nowMs()
-                    ? CompletableFuture.completedFuture(null)
-                    : log.runWithWriter(
-                            writer -> writer.rollBehind(segments.last().baseOffset()));
-        }
-        LOG.info(
-                "Deleting the records of {} before offset {}, which are past their retention",
-                state.partition(),
-                newStart);
-        return log.advanceStart(newStart, newStart);
+        var aged = new AgedLog(config, ages, activeSinceMs, start, state.start().offset(), limit);
+        nextCheck.accept(RetentionRules.nextCheckMs(aged));
+        return config.tiering().enabled()
+                ? Eviction.apply(log, config, segments, ages, mayRoll, guard)
+                : untiered.apply(aged, segments);
     }
 
-    /** Chooses the new start of a log that has held records past their retention. */
-    private static long sparing(
-            SegmentedLog log, List<RetentionRules.SegmentAge> ages, long expiredEnd, long heldStart) {
-        long bytes = ages.stream()
-                .filter(segment -> segment.endOffset() > heldStart && segment.endOffset() <= expiredEnd)
-                .mapToLong(RetentionRules.SegmentAge::sizeInBytes)
-                .sum();
-        if (bytes == 0 || log.volume().maySpare(bytes)) {
-            return heldStart;
-        }
-        LOG.warn(
-                "The volume of {} is nearly full, so retention no longer spares the {} bytes from offset {} to {}."
-                        + " Queues lose their unfinished jobs among them, without a dead letter. Free space on the volume",
-                log.partition(),
-                bytes,
-                heldStart,
-                expiredEnd - 1);
-        return expiredEnd;
+    private static CompletableFuture<?> takeStep(SegmentedLog log, AgedLog aged, SegmentList segments, long heldFrom) {
+        Volume volume = log.volume();
+        return switch (RetentionRules.nextStep(aged, heldFrom, volume.expiryMs(), volume.nowMs())) {
+            case Step.Keep _ -> CompletableFuture.completedFuture(null);
+            case Step.Expire(long offset) -> {
+                LOG.info(
+                        "Deleting the records of {} before offset {}, which are past their retention",
+                        log.partition(),
+                        offset);
+                yield log.advanceStart(offset, offset);
+            }
+            case Step.FreePurged(long offset) -> log.advanceStart(offset, offset);
+            case Step.Roll _ ->
+                log.runWithWriter(writer -> writer.rollBehind(segments.last().baseOffset()));
+        };
     }
 
-    /** A purge leaves such a segment if the disk has no space for the next one. Logs of earlier releases have them too. */
-    private static boolean isPurged(RetentionRules.SegmentAge segment, long logStartOffset) {
-        return segment.sizeInBytes() > 0 && segment.endOffset() <= logStartOffset;
-    }
-
-    /** Returns when the active segment has to end for max.compaction.lag.ms. Without appends, nothing else would end it. */
-    private static long rollDueMs(SegmentedLog log, LogConfig config, Segment active) throws IOException {
-        long lagMsMax = config.cleanup().compactionLagMsMax();
-        if (lagMsMax == Long.MAX_VALUE || active.sizeInBytes() == 0) {
-            return CheckSchedule.NEVER_MS;
+    private static long firstRecordMs(SegmentedLog log, Segment segment) throws IOException {
+        if (segment.sizeInBytes() == 0) {
+            return 0;
         }
-        long firstMs = active.firstTimestampMs();
-        return RetentionRules.expirationMs(
-                firstMs >= 0
-                        ? firstMs
-                        : log.volume().disk().lastModifiedMs(active.log().path()),
-                lagMsMax);
+        long firstMs = segment.firstTimestampMs();
+        return firstMs >= 0
+                ? firstMs
+                : log.volume().disk().lastModifiedMs(segment.log().path());
     }
 
     private static RetentionRules.SegmentAge age(SegmentedLog log, Segment segment, long endOffset) throws IOException {

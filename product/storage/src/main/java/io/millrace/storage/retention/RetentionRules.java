@@ -1,10 +1,11 @@
 package io.millrace.storage.retention;
 
 import io.millrace.storage.LogConfig;
+import io.millrace.storage.LogStore.RetentionHold;
 import io.millrace.system.CheckSchedule;
 import java.util.List;
 
-/** Decides which of a log's oldest segments are deleted or evicted, as Kafka does. */
+/** Decides which of a log's oldest segments are deleted or evicted, as Kafka does, and when its active segment ends. */
 final class RetentionRules {
     private RetentionRules() {}
 
@@ -17,12 +18,72 @@ final class RetentionRules {
     record SegmentAge(long endOffset, long sizeInBytes, long latestMs) {}
 
     /**
-     * Returns the new local start of a log: the end of a segment, or the present start if none is deleted.
+     * An open log at one moment.
      *
      * @param segments all segments, the oldest first and the active one last
+     * @param activeSinceMs the time of the first record of the active segment; needed only with {@code max.compaction.lag.ms}
+     * @param start the local start
      * @param limit nothing at or behind this offset is deleted
      */
+    record AgedLog(
+            LogConfig config, List<SegmentAge> segments, long activeSinceMs, long start, long logStart, long limit) {}
+
+    /** The next change of a log that is not tiered. */
+    sealed interface Step {
+        record Keep() implements Step {}
+
+        /** Deletes the segments before an offset, which are past their retention. */
+        record Expire(long offset) implements Step {}
+
+        /** Deletes a segment whose records a purge has deleted. A purge leaves it if the disk has no space for the next one. */
+        record FreePurged(long offset) implements Step {}
+
+        /** Ends the active segment for {@code max.compaction.lag.ms}. Without appends, nothing else would end it. */
+        record Roll() implements Step {}
+    }
+
+    /**
+     * @param heldFrom age deletes no record from this offset on
+     * @param expiryMs the time by which records expire, which lags behind a clock that has jumped
+     */
+    static Step nextStep(AgedLog log, long heldFrom, long expiryMs, long nowMs) {
+        long newStart = newStart(log, heldFrom, expiryMs);
+        if (newStart > log.start()) {
+            return new Step.Expire(newStart);
+        }
+        SegmentAge oldest = log.segments().getFirst();
+        if (oldest.sizeInBytes() > 0 && oldest.endOffset() <= log.logStart()) {
+            return new Step.FreePurged(oldest.endOffset());
+        }
+        return rollDueMs(log) <= nowMs ? new Step.Roll() : new Step.Keep();
+    }
+
+    /** Whether a hold can change the next step, because age alone would delete a segment. */
+    static boolean deletesByAge(AgedLog log, long expiryMs) {
+        return newStart(log, RetentionHold.NOTHING, expiryMs) > newStart(log, 0, expiryMs);
+    }
+
+    private static long rollDueMs(AgedLog log) {
+        long lagMsMax = log.config().cleanup().compactionLagMsMax();
+        return lagMsMax == Long.MAX_VALUE || log.segments().getLast().sizeInBytes() == 0
+                ? CheckSchedule.NEVER_MS
+                : expirationMs(log.activeSinceMs(), lagMsMax);
+    }
+
+    private static long newStart(AgedLog log, long heldFrom, long nowMs) {
+        return newStart(log.segments(), log.config(), log.start(), log.limit(), heldFrom, nowMs);
+    }
+
+    /**
+     * Returns the new local start of a log without a hold: the end of a segment, or the present start if none is deleted. The parameters
+     * are those of {@link AgedLog}.
+     */
     static long newStart(List<SegmentAge> segments, LogConfig config, long start, long limit, long nowMs) {
+        return newStart(segments, config, start, limit, RetentionHold.NOTHING, nowMs);
+    }
+
+    private static long newStart(
+            List<SegmentAge> segments, LogConfig config, long start, long limit, long heldFrom, long nowMs) {
         // Eviction loses no record.
         long cleanupLimit =
                 config.tiering().enabled() ? Long.MAX_VALUE : config.cleanup().limitOffset();
@@ -36,7 +97,7 @@ final class RetentionRules {
         int seen = 0;
         for (SegmentAge segment : segments) {
             boolean tooLarge = bySize && excess - segment.sizeInBytes() >= 0;
-            boolean tooOld = isTooOld(segment.latestMs(), config, nowMs);
+            boolean tooOld = segment.endOffset() <= heldFrom && isTooOld(segment.latestMs(), config, nowMs);
             seen++;
             boolean emptyActive = segment.sizeInBytes() == 0 && seen == segments.size();
             if (emptyActive || segment.endOffset() > Math.min(limit, cleanupLimit) || !(tooLarge || tooOld)) {
@@ -48,20 +109,13 @@ final class RetentionRules {
         return newStart;
     }
 
-    /** As {@link #newStart}, for a log whose records before {@code heldFrom} have all expired. Only its size deletes later ones. */
-    static long heldStart(List<SegmentAge> segments, LogConfig config, long start, long limit, long heldFrom) {
-        long beforeAllRecordsMs = -1;
-        return segments.stream()
-                .mapToLong(SegmentAge::endOffset)
-                .filter(end -> end <= heldFrom)
-                .reduce(newStart(segments, config, start, limit, beforeAllRecordsMs), Math::max);
+    /** Returns when a log that does not change needs its next check. */
+    static long nextCheckMs(AgedLog log) {
+        return Math.min(deletionDueMs(log.segments(), log.config()), rollDueMs(log));
     }
 
-    /**
-     * Returns when a log that does not change needs its next check. Segments are deleted in order, but a tiered log also seals its active
-     * one when that expires.
-     */
-    static long nextCheckMs(List<SegmentAge> segments, LogConfig config) {
+    /** Segments are deleted in order, but a tiered log also seals its active one when that expires. */
+    private static long deletionDueMs(List<SegmentAge> segments, LogConfig config) {
         long bytes = segments.stream().mapToLong(SegmentAge::sizeInBytes).sum();
         if (bytes == 0) {
             return CheckSchedule.NEVER_MS;

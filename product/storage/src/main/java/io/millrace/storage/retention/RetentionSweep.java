@@ -148,13 +148,7 @@ public final class RetentionSweep {
     }
 
     private CompletableFuture<?> apply(SegmentedLog log) {
-        boolean mayHold = !log.config().tiering().enabled();
-        return logged(
-                log,
-                (mayHold ? hold : RetentionHold.NONE)
-                        .heldFrom(log.partition())
-                        .thenCompose(held -> Retention.apply(
-                                log, held, this::confirmedEnd, ms -> schedule.dueAt(log.partition(), ms))));
+        return logged(log, Retention.apply(log, hold, this::confirmedEnd, ms -> schedule.dueAt(log.partition(), ms)));
     }
 
     private static CompletableFuture<?> logged(SegmentedLog log, CompletableFuture<?> applied) {

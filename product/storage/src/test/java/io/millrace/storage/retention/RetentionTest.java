@@ -38,7 +38,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.record.TimestampType;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
@@ -97,8 +96,8 @@ class RetentionTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"1000000, 1", "150000, 1", "20000, 3"})
-    void sparesHeldRecordsUnlessTheyTakeMuchOfTheLastFreeSpace(long freeBytes, long start) throws Exception {
+    @ValueSource(longs = {1_000_000, 20_000})
+    void sparesHeldRecordsEvenOnANearlyFullVolume(long freeBytes) throws Exception {
         LogConfig config = TestConfigs.retention(250, 1_000, -1);
         DiskLogStore store = open(config);
         store.holdRetention(_ -> CompletableFuture.completedFuture(1L));
@@ -113,7 +112,27 @@ class RetentionTest {
 
         applyRetention(store);
 
-        assertThat(log.logStartOffset()).isEqualTo(start);
+        assertThat(log.logStartOffset()).isEqualTo(1);
+    }
+
+    @Test
+    void asksTheHoldOnlyWhenASegmentHasExpired() throws Exception {
+        LogConfig config = TestConfigs.retention(250, 1_000, 300);
+        DiskLogStore store = open(config);
+        var answer = new CompletableFuture<Long>();
+        store.holdRetention(_ -> answer);
+        PartitionLog log = store.open(TestStore.EVENTS, config).join();
+        IntStream.range(0, 4).forEach(_ -> append(log, nowMs));
+
+        applyRetention(store);
+        assertThat(log.logStartOffset()).as("by size").isEqualTo(2);
+
+        nowMs += 2_000;
+        applyRetention(store);
+        assertThat(log.logStartOffset()).isEqualTo(2);
+        answer.complete(3L);
+        workers.drain(random);
+        assertThat(log.logStartOffset()).isEqualTo(3);
     }
 
     @Test

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.UUID;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.apache.kafka.clients.admin.ConfigEntry;
@@ -156,6 +157,7 @@ class QueueLossesTest {
 
         deleteBefore("purged", 6);
 
+        assertThat(commands.run("group describe purged")).containsPattern("purged +0 +2 +1 +\\d +0 +0 +1\n");
         assertThat(commands.run(ExitCode.FAILED, "doctor --group purged --observe 1"))
                 .contains("They get no dead letter");
         settle("purged", "purged", "accept", 1);
@@ -316,6 +318,90 @@ class QueueLossesTest {
     }
 
     @Test
+    void givenUpJobIsAsOldAsItsLetter() {
+        commands.run("queue create late --topic late");
+        sendAged("late", 8, "job");
+        settle("late", "late", "reject", 1);
+        awaitDescription("late", "late +0 +1 +0 ");
+        awaitRetentionCheck();
+
+        assertThat(commands.run("queue redrive late")).contains("Gave 1 record");
+
+        settle("late", "late", "accept", 1);
+        commands.run("config set --topic late retention.ms=1");
+        awaitLogStart("late", 1);
+    }
+
+    @Test
+    void findsTheJobOfALetterAmongSeveralPages() {
+        commands.run("topic create paged -c segment.bytes=1048576");
+        commands.run("queue create paged --topic paged");
+        List.of(9, 9).forEach(days -> sendAged("paged", days, "x".repeat(600_000)));
+        send("dlq.paged", 2_500);
+        settle("paged", "paged", "accept", 1);
+        settle("paged", "paged", "reject", 1);
+        awaitLetters("paged", 1);
+        send("dlq.paged", 2_500);
+        awaitRetentionCheck();
+        awaitRetentionCheck();
+        awaitLogStart("paged", 1);
+
+        commands.run("topic purge dlq.paged --yes");
+
+        awaitLogStart("paged", 2);
+    }
+
+    @Test
+    void groupWithoutADeadLetterTopicHoldsOnlyJobsThatHttpWorkersHaveGivenUp() {
+        commands.run("topic create bare -c retention.ms=-1 -c segment.bytes=1048576");
+        List.of(9, 9, 9).forEach(days -> sendAged("bare", days, "x".repeat(600_000)));
+        settle("idle", "bare", "release", 1);
+        settle("bare", "bare", "accept", 1);
+        settle("bare", "bare", "reject", 1);
+
+        commands.run("config set --topic bare retention.ms=604800000");
+
+        awaitRetentionCheck();
+        awaitLogStart("bare", 1);
+        commands.run("config set --group bare " + LETTER_TOPIC + '=');
+        awaitLogStart("bare", 3);
+    }
+
+    @Test
+    void undeleteKeepsUnfinishedJobsThatAreOlderThanTheRetention() {
+        commands.run("queue create spared --topic spared");
+        commands.run("config set --topic spared retention.ms=1");
+        send("spared", 1);
+        commands.run("topic delete spared --yes");
+
+        assertThat(commands.run(ExitCode.FAILED, "topic undelete spared --as spared2"))
+                .contains("unfinished jobs", "--retention-ms=-1");
+        commands.run("topic undelete spared");
+
+        settle("spared", "spared", "accept", 1);
+    }
+
+    @Test
+    void undeleteRenamesATopicThatNoQueueReads() {
+        commands.run("queue create beside --topic beside");
+        awaitRetentionCheck();
+        send("plain", 1);
+        commands.run("topic delete plain --yes");
+
+        commands.run("topic undelete plain --as plain2");
+    }
+
+    /** Returns when retention has had the answers of the coordinators after this call. */
+    private void awaitRetentionCheck() {
+        String topic = "expired-" + UUID.randomUUID();
+        commands.run("topic create " + topic);
+        for (int round = 1; round <= 2; round++) {
+            sendAged(topic, 8, "old");
+            awaitLogStart(topic, round);
+        }
+    }
+
+    @Test
     void deletingAQueueLetsRetentionDeleteItsJobs() {
         commands.run("queue create abandoned --topic abandoned");
         sendAged("abandoned", 8, "job");
@@ -376,7 +462,8 @@ class QueueLossesTest {
         assertThat(post("queues/paid/receive?wait=50s&limit=9&topic=paid", "").findValuesAsText("offset"))
                 .containsExactly("1");
         commands.run("topic delete paid --yes");
-        assertThat(commands.run("topic undelete paid --as paid2")).contains("can get accepted jobs again");
+        assertThat(commands.run("topic undelete paid --as paid2 --retention-ms=-1"))
+                .contains("can get accepted jobs again");
     }
 
     @Test

@@ -98,6 +98,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,7 +162,7 @@ final class BrokerStartup {
         opened.add(ClockWatch.start(metadata.node().metadata(), metadata.config(), config.metadataDirectory()));
         remote = RemoteStorageSetup.open(config, metadata, opened);
         Storage storage = openStorage(metadata);
-        var jobs = new UnfinishedJobs(metadata.log()::image, blocking);
+        var jobs = new UnfinishedJobs(metadata.log()::image, topic -> expiredBeforeMs(metadata, topic), blocking);
         RetentionHold remoteHold = holdRetention(metadata, storage, jobs);
         CompletableFuture<String> failure = watch(metadata, storage);
         remote.ifPresent(setup -> setup.openReads(config, metadata, storage.logDirs(), opened));
@@ -195,10 +196,10 @@ final class BrokerStartup {
         Standby standby = newStandby(metadata, storage, shares);
         Extensions extensions = extend(network, brokers, services, shares, activity, registry.router(), standby);
         OperationDispatcher operations = OperationTable.dispatcher(
-                config, metadata, brokers, services, extensions, teamUse(metadata, storage, schemas));
+                config, metadata, brokers, services, extensions, teamUse(metadata, storage, schemas), jobs);
         opened.add(metadata.teams()).start(operations.asBroker());
         RequestDispatcher dispatcher = serve(network, metadata, storage, brokers, services, extensions, operations);
-        jobs.askWith(brokers.requests());
+        jobs.askWith(broker -> brokers.connections().operations(broker, null));
         sweepDeletedTopics(metadata, storage, activity);
         opened.add(standby).start(brokers.local(), operations.asBroker());
         HangingTransactionAborter aborter = startBackgroundTasks(metadata, storage, brokers, services);
@@ -605,5 +606,12 @@ final class BrokerStartup {
         var restored = new RestoredTopicHold(metadata.log()::image, System::nanoTime);
         storage.logDirs().logs().holdRetention(restored.before(jobs.only(metadata.teams()::mayHold)));
         return restored.before(jobs);
+    }
+
+    private static long expiredBeforeMs(Metadata metadata, String topic) {
+        return metadata.log().clock().expiryMs()
+                - metadata.config()
+                        .topicValues(metadata.log().image(), topic)
+                        .longValue(TopicConfig.RETENTION_MS_CONFIG);
     }
 }

@@ -18,7 +18,9 @@ import io.millrace.broker.admin.PinOperation;
 import io.millrace.broker.admin.UndeleteOperation;
 import io.millrace.broker.api.share.AwaitRecordsOperation;
 import io.millrace.broker.api.share.CountDeadLettersOperation;
+import io.millrace.broker.api.share.FindGivenUpJobsOperation;
 import io.millrace.broker.api.share.ListDeadLettersOperation;
+import io.millrace.broker.api.share.ListUnfinishedJobsOperation;
 import io.millrace.broker.api.share.RedriveOperation;
 import io.millrace.broker.api.share.SettleRecordsOperation;
 import io.millrace.broker.api.share.ShareCountsOperation;
@@ -45,6 +47,7 @@ import io.millrace.server.StartupStages.Brokers;
 import io.millrace.server.StartupStages.Extensions;
 import io.millrace.server.StartupStages.Metadata;
 import io.millrace.server.settings.HandlerSettings;
+import io.millrace.storage.LogStore.RetentionHold;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -58,7 +61,8 @@ final class OperationTable {
             Brokers brokers,
             BrokerServices services,
             Extensions extensions,
-            LocalTeamUse teams) {
+            LocalTeamUse teams,
+            RetentionHold jobs) {
         MetadataLog log = metadata.log();
         HandlerSettings settings = HandlerSettings.of(config.values());
         BrokerActivity activity = extensions.activity().local();
@@ -84,9 +88,11 @@ final class OperationTable {
         all.add(new DescribeUserGroupsOperation(log, extensions.administrators()));
         all.add(new DiscardOperation(brokers.replication().replicas(), settings.deleteTopics()));
         all.add(new ExpireTransactionalIdsOperation(services.transactions()));
+        all.add(new FindGivenUpJobsOperation(shares.requests()));
         all.add(new FreeTopicOperation(log, settings.deleteTopics()));
         all.add(new GiveUpOperation(brokers.replication()));
         all.add(new ListDeadLettersOperation(shares.requests()));
+        all.add(new ListUnfinishedJobsOperation(shares.coordinator()));
         all.add(new MaintenanceOperation(log));
         all.add(new MoveOperation(log, false));
         all.add(new MoveOperation(log, true));
@@ -98,7 +104,7 @@ final class OperationTable {
         all.add(new SettleRecordsOperation(shares.requests()));
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new StartQueueOperation(services.components().groups(), shares.states()));
-        all.add(new UndeleteOperation(log, new TeamRanges(metadata.config())));
+        all.add(new UndeleteOperation(log, new TeamRanges(metadata.config()), jobs));
         for (VerifyOperation.Target target : VerifyOperation.Target.values()) {
             all.add(new VerifyOperation(activity, target));
         }

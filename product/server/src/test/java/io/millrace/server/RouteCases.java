@@ -185,7 +185,7 @@ final class RouteCases {
         for (String name : words("""
                 AdoptTopic CancelMoves DescribeMoves DiscardUnknownLogs FreeDeletedTopic GiveUpOffsets SetMaintenance RequestMoves AppendMoves PinTopic
                 UndeleteTopic AwaitRecords ListDeadLetters RedriveDeadLetters SettleRecords StartQueue CountDeadLetters CountShareRecords
-                AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds
+                ListUnfinishedJobs FindGivenUpJobs AlterUserGroups DescribeUserGroups CheckPasswords DescribeTeams ExpireTransactionalIds
                 DescribeLogin Report.dependencies Reassign ResetOffsets PurgeCopy
                 ChangeConnector DescribeConnectors DescribeConnectorOffsets ListConnectorClasses ValidateConnector CompareConnector
                 CreateStandby DescribeStandby PromoteStandby DescribePrimary CountCopy ReadFinishedJobs TakeCut CutStep

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Uuid;
 /**
  * Delays {@code retention.ms} in a restored topic. The settings of a deleted topic cannot change, so {@link UndeleteOperation} can set a
  * longer retention only after the restore. The metadata has no time of the restore, so the delay starts when this broker first is about to
- * apply retention. Safe for any thread.
+ * delete its records by age. Safe for any thread.
  */
 public final class RestoredTopicHold {
     static final Duration DELAY = Duration.ofMinutes(10);

@@ -18,19 +18,26 @@ import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.TimeRetention;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
+import io.millrace.storage.LogStore.RetentionHold;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.protocol.Errors;
 
-/** Restores a deleted topic. */
-public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
+/**
+ * Restores a deleted topic.
+ *
+ * @param jobs knows whether queues read the topic
+ */
+public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges, RetentionHold jobs)
         implements Operation<UndeleteOperation.Request, Empty> {
     public static final OperationType<Request, Empty> TYPE =
             OperationType.json("UndeleteTopic", Request.class, Empty.class);
@@ -86,7 +93,7 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
         int partitions = kept.topic().partitions().size();
         Optional<String> violation = PartitionLimits.check(
                         metadata.image(), Math.min(partitions, PartitionLimits.PER_REQUEST))
-                .or(() -> retentionRefusal(kept, request.retentionMs()))
+                .or(() -> retentionRefusal(kept, request.retentionMs(), isRenamed))
                 .or(() -> isRenamed || request.retentionMs().isPresent()
                         ? outsideRanges(kept, request)
                         : Optional.empty());
@@ -103,7 +110,7 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
     }
 
     /** No record is newer than the deletion. If only some have expired, the topic is as it would be without the deletion. */
-    private Optional<String> retentionRefusal(Kept kept, Optional<Long> chosenMs) {
+    private Optional<String> retentionRefusal(Kept kept, Optional<Long> chosenMs, boolean isRenamed) {
         ConfigValues values = ranges.effective().topicValues(metadata.image(), kept.configs());
         TimeRetention present =
                 TimeRetention.of(key -> values.find(key).map(Object::toString).orElse(null));
@@ -113,11 +120,28 @@ public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges)
                     .map(ms -> "The retention of " + ms + " ms is shorter than the topic's retention.ms=" + presentMs
                             + ". Choose a longer one, or -1.");
         }
-        return present.hasExpired(kept.deletedMs(), metadata.clock().expiryMs())
+        boolean hasExpired =
+                present.hasExpired(kept.deletedMs(), metadata.clock().expiryMs());
+        if ((hasExpired || (isRenamed && present.retentionMs() >= 0)) && isHeld(kept)) {
+            return isRenamed
+                    ? Optional.of("Topic " + kept.name() + " may have unfinished jobs. Queues do not know it under"
+                            + " another name, so its retention.ms=" + present.retentionMs() + " would delete them."
+                            + " To keep them, repeat the command with --retention-ms=-1")
+                    : Optional.empty();
+        }
+        return hasExpired
                 ? Optional.of("Topic " + kept.name() + " has retention.ms=" + present.retentionMs()
                         + ", and was deleted longer ago, so retention would delete all its records at once."
                         + " To keep them, repeat the command with --retention-ms=-1")
                 : Optional.empty();
+    }
+
+    private boolean isHeld(Kept kept) {
+        return IntStream.range(0, kept.topic().partitions().size())
+                .mapToObj(index -> jobs.heldFrom(new TopicIdPartition(kept.id(), index, kept.name())))
+                .toList()
+                .stream()
+                .anyMatch(held -> held.join() != RetentionHold.NOTHING);
     }
 
     private static CompletableFuture<?> changeRetention(OperationContext context, Request request) {

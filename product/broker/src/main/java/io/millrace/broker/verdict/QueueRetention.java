@@ -63,7 +63,7 @@ public record QueueRetention(String group, Level level, String finding, String a
                     Level.WARNING,
                     "A job of group " + group + " has waited " + oldestMs + " ms, and keeps topic " + jobs.name()
                             + " from deleting records after " + keptMs
-                            + " ms. If the topic runs out of space, it deletes the job without a dead letter.",
+                            + " ms. The topic grows until the job is finished.",
                     keepLonger + " (if the queue is abandoned: millrace group delete " + UntrustedText.shellWord(group)
                             + ')'));
         } else if (!isQueue && (outlastsTopic || oldestMs > keptMs / 2)) {
@@ -72,7 +72,7 @@ public record QueueRetention(String group, Level level, String finding, String a
                     Level.WARNING,
                     "A job of group " + group + (outlastsTopic ? " can wait " + waitMs : " has waited " + oldestMs)
                             + " ms, but topic " + jobs.name() + " deletes it after " + keptMs
-                            + " ms, without a dead letter.",
+                            + " ms, without a dead letter. Only a job that an HTTP worker has given up stays, with all later records.",
                     keepLonger));
         }
         Level level = isQueue ? Level.WARNING : Level.HINT;

@@ -4,11 +4,13 @@ import io.millrace.coordinator.CoordinatorShardFactory;
 import io.millrace.coordinator.EncodedRecord;
 import io.millrace.coordinator.ShardEnvironment;
 import io.millrace.coordinator.ShardLimits;
+import io.millrace.coordinator.ShardRouter.ShardList;
 import io.millrace.coordinator.ShardRuntime;
 import io.millrace.coordinator.ShardedCoordinator;
 import io.millrace.coordinator.UndoLog;
 import io.millrace.metadata.ClusterImage;
 import java.nio.ByteBuffer;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -61,6 +63,11 @@ public final class ShareCoordinator extends ShardedCoordinator implements ShareS
                 runtime.shardOf(request.partition().coordinatorKey()),
                 ShareStateResult::failed,
                 replyHandle -> new ShareStateCommand.Serve(request, replyHandle));
+    }
+
+    /** Lists the partitions of a shard with jobs that retention has to spare, also those of deleted topics that can be restored. */
+    public CompletableFuture<ShardList<FirstUnfinishedJob>> unfinishedJobs(int shard) {
+        return runtime.submit(shard, error -> new ShardList<>(error, List.of()), ShareStateCommand.ListUnfinished::new);
     }
 
     /** Deletes the state of topics that are deleted for good. */

@@ -4,6 +4,7 @@ import io.millrace.coordinator.Admission;
 import io.millrace.coordinator.CoordinatorResult;
 import io.millrace.coordinator.CoordinatorShard;
 import io.millrace.coordinator.Reply;
+import io.millrace.coordinator.ShardRouter.ShardList;
 import io.millrace.coordinator.Timer;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.UndoLog;
@@ -18,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.jspecify.annotations.Nullable;
 
@@ -59,6 +61,8 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
                 yield new CoordinatorResult<>(
                         decision.changes(), List.of(new Reply<>(replyHandle, decision.result())), List.of(), true);
             }
+            case ShareStateCommand.ListUnfinished(var replyHandle) ->
+                CoordinatorResult.reply(new Reply<>(replyHandle, new ShardList<>(Errors.NONE, unfinishedJobs())));
             case DeleteUnknownTopics _ -> new CoordinatorResult<>(tombstones(), List.of(), List.of(), false);
         };
     }
@@ -166,6 +170,17 @@ final class ShareCoordinatorShard implements CoordinatorShard<ShareStateCommand,
         ShareState next =
                 base.merge(write.leaderEpoch(), write.startOffset(), write.finishedCount(), write.batches(), nowMs);
         return Decision.changed(write, next, ShareStateResult.DONE);
+    }
+
+    private List<FirstUnfinishedJob> unfinishedJobs() {
+        ClusterImage now = image.get();
+        return states.entries().stream()
+                .flatMap(each -> {
+                    var group = new ConfigResource(
+                            ConfigResource.Type.GROUP, each.getKey().groupId());
+                    return FirstUnfinishedJob.of(each.getKey(), each.getValue(), now.configs(group)).stream();
+                })
+                .toList();
     }
 
     private List<ShareStateRecord> tombstones() {

@@ -96,13 +96,16 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
         Partition partition = requests.led(key).partition();
         return partition == null
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : count(key, end)
+                : partition
+                        .log()
+                        .thenCompose(log -> count(key, log.logStartOffset(), end))
                         .thenCombine(
                                 requests.partitions().waits(key, partition),
                                 (counts, waits) -> counts.map(found -> new Row(id.topicPartition(), found, waits)));
     }
 
-    private CompletableFuture<Optional<ShareCounts.Counts>> count(SharePartitionKey key, LatestOffsets.Latest end) {
+    private CompletableFuture<Optional<ShareCounts.Counts>> count(
+            SharePartitionKey key, long logStart, LatestOffsets.Latest end) {
         return states.submit(new ShareStateRequest.Summarize(key))
                 .thenCombine(requests.partitions().lockedCount(key), (result, locked) -> {
                     ShareState state = result.state();
@@ -112,7 +115,9 @@ public record ShareCountsOperation(ShareStateStore states, ShareRequests request
                             || state.finishedCount() < 0) {
                         return Optional.empty();
                     }
-                    long waiting = end.offset() - state.startOffset() - state.finishedCount() - locked;
+                    // The stored start follows the log start only at the next fetch.
+                    long waiting =
+                            end.offset() - Math.max(logStart, state.startOffset() + state.finishedCount()) - locked;
                     return Optional.of(new ShareCounts.Counts(locked, state.finishedCount(), Math.max(0, waiting)));
                 });
     }

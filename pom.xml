@@ -22,11 +22,18 @@
     <module>product/protocol</module>
     <module>product/storage</module>
     <module>product/metadata</module>
+    <module>product/quorum</module>
+    <module>product/api</module>
     <module>product/remote</module>
     <module>product/replication</module>
     <module>product/coordinator</module>
     <module>product/security</module>
     <module>product/broker</module>
+    <module>product/queues</module>
+    <module>product/restore</module>
+    <module>product/insight</module>
+    <module>product/admin</module>
+    <module>product/teams</module>
     <module>product/network</module>
     <module>product/http</module>
     <module>product/formats</module>
@@ -134,6 +141,16 @@
       </dependency>
       <dependency>
         <groupId>io.millrace</groupId>
+        <artifactId>millrace-quorum</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
         <artifactId>millrace-remote</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -155,6 +172,31 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-broker</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-queues</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-restore</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-insight</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-teams</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -231,6 +273,18 @@
       <dependency>
         <groupId>io.millrace</groupId>
         <artifactId>millrace-storage</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-metadata</artifactId>
+        <version>${project.version}</version>
+        <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>io.millrace</groupId>
+        <artifactId>millrace-coordinator</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
       </dependency>

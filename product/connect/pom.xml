@@ -38,10 +38,6 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-broker</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
       <artifactId>millrace-http</artifactId>
     </dependency>
     <dependency>
@@ -51,6 +47,14 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-monitoring</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-insight</artifactId>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>millrace-metadata</artifactId>
   <name>Millrace metadata</name>
-  <description>The cluster image, the commands that change it and the log that orders them.</description>
+  <description>The cluster image, and the commands that change it.</description>
 
   <dependencies>
     <dependency>
@@ -30,39 +30,6 @@
       <groupId>org.pcollections</groupId>
       <artifactId>pcollections</artifactId>
     </dependency>
-    <!-- Consensus for a cluster; a single node loads nothing of it. The transport is ours: io.millrace.metadata.ratis.peer. -->
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-server-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-common</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-proto</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-thirdparty-misc</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.ratis</groupId>
-      <artifactId>ratis-metrics-default</artifactId>
-    </dependency>
     <!-- The oracle for names, types, defaults and ranges of configuration. -->
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -70,11 +37,24 @@
       <version>${kafka.version}</version>
       <scope>test</scope>
     </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-system</artifactId>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <!-- Fixtures for the tests of other modules. A build without tests needs the jar too, even if it is empty. -->
+        <artifactId>maven-jar-plugin</artifactId>
+        <executions>
+          <execution>
+            <goals>
+              <goal>test-jar</goal>
+            </goals>
+            <configuration>
+              <skip>false</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -28,10 +28,6 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-metadata</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
       <artifactId>millrace-replication</artifactId>
     </dependency>
     <dependency>
@@ -41,6 +37,10 @@
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-broker</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-quorum</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -71,6 +71,21 @@
     <dependency>
       <groupId>ch.qos.logback</groupId>
       <artifactId>logback-classic</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-admin</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-insight</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-queues</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -15,10 +15,6 @@
 
   <dependencies>
     <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-system</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>kafka-clients</artifactId>
     </dependency>

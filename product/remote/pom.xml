@@ -90,6 +90,11 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.millrace</groupId>
+      <artifactId>millrace-quorum</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

@@ -22,16 +22,16 @@ class PureCoreTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages(
                     "io.millrace.replication",
-                    "io.millrace.metadata.ratis.role",
-                    "io.millrace.metadata.ratis.election",
-                    "io.millrace.metadata.ratis.peer");
+                    "io.millrace.quorum.ratis.role",
+                    "io.millrace.quorum.ratis.election",
+                    "io.millrace.quorum.ratis.peer");
 
     /** The state machines, and all classes of those packages that they use, also through others. */
     private static final Set<JavaClass> CORE = usedBy(
             "replication.partition.PartitionStateMachine",
             "replication.follower.FollowerStateMachine",
-            "metadata.ratis.role.RoleStateMachine",
-            "metadata.ratis.peer.OlderCopies");
+            "quorum.ratis.role.RoleStateMachine",
+            "quorum.ratis.peer.OlderCopies");
 
     private static Set<JavaClass> usedBy(String... roots) {
         Set<JavaClass> found = new HashSet<>();

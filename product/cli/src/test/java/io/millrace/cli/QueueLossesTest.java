@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.broker.api.share.ListDeadLettersOperation;
-import io.millrace.broker.api.share.RedriveOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.coordinator.share.delivery.Redrive.Letter;
 import io.millrace.migration.records.ClusterAdmin;
+import io.millrace.queues.delivery.Redrive.Letter;
+import io.millrace.queues.requests.ListDeadLettersOperation;
+import io.millrace.queues.requests.RedriveOperation;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;

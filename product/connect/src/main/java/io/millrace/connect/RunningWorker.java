@@ -1,5 +1,7 @@
 package io.millrace.connect;
 
+import io.millrace.api.connector.ConnectorComparison;
+import io.millrace.api.connector.WorkerCall;
 import io.millrace.connect.converter.WorkerRegistry;
 import io.millrace.connect.guard.AccessFilter;
 import io.millrace.connect.guard.ClusterLogins;
@@ -26,8 +28,6 @@ import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.records.ClusterRegistry;
-import io.millrace.protocol.connector.ConnectorComparison;
-import io.millrace.protocol.connector.WorkerCall;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;

@@ -1,8 +1,8 @@
 package io.millrace.connect;
 
 import com.google.common.collect.Maps;
-import io.millrace.protocol.connector.ConnectTopics;
-import io.millrace.protocol.connector.SecretText;
+import io.millrace.api.connector.SecretText;
+import io.millrace.protocol.ConnectTopics;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

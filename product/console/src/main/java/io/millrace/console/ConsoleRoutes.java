@@ -1,9 +1,6 @@
 package io.millrace.console;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityRows.ChangeRow;
-import io.millrace.broker.activity.ActivityRows.ClientRow;
-import io.millrace.broker.activity.ActivityRows.WriterRow;
+import io.millrace.api.connector.ConnectorChange;
 import io.millrace.console.access.AclsPage;
 import io.millrace.console.access.QuotasPage;
 import io.millrace.console.access.SessionPage;
@@ -26,7 +23,10 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.protocol.connector.ConnectorChange;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityRows.ChangeRow;
+import io.millrace.insight.activity.ActivityRows.ClientRow;
+import io.millrace.insight.activity.ActivityRows.WriterRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.metadata;
 
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.internals.Topic;

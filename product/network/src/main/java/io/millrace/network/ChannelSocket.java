@@ -1,6 +1,6 @@
 package io.millrace.network;
 
-import io.millrace.metadata.ratis.peer.SignallingSocket;
+import io.millrace.quorum.ratis.peer.SignallingSocket;
 import io.millrace.system.BulkInputStream;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

@@ -1,11 +1,11 @@
 package io.millrace.rest;
 
-import io.millrace.broker.share.ShareGroupSettings;
 import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
 import io.millrace.http.PublicUrl;
 import io.millrace.metadata.config.InvalidSettingsException;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.queues.share.ShareGroupSettings;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;

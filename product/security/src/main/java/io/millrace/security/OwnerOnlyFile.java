@@ -1,6 +1,6 @@
 package io.millrace.security;
 
-import io.millrace.metadata.local.DurableFiles;
+import io.millrace.system.DurableFiles;
 import io.millrace.system.PosixFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,6 @@
 package io.millrace.server;
 
-import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.RequestDispatcher;
-import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.console.ConsoleServer;
 import io.millrace.console.gateway.ConsoleSources;
@@ -12,6 +10,8 @@ import io.millrace.http.HttpLogins;
 import io.millrace.http.HttpPort;
 import io.millrace.http.ProxySettings;
 import io.millrace.http.RequestGuard;
+import io.millrace.insight.activity.ClusterActivity;
+import io.millrace.insight.lag.LeaderLogs;
 import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.network.user.QuotaWaits;
 import io.millrace.network.user.UserRequests;

@@ -1,14 +1,13 @@
 package io.millrace.server;
 
 import io.millrace.broker.access.Administrators;
-import io.millrace.broker.activity.ClusterActivity;
 import io.millrace.broker.api.ChangeSubmitter;
 import io.millrace.broker.api.LocalRequests;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.operation.Operation;
-import io.millrace.broker.teams.TeamCounter;
+import io.millrace.insight.activity.ClusterActivity;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.network.NetworkServer;
@@ -17,6 +16,7 @@ import io.millrace.protocol.BrokerRequests;
 import io.millrace.registry.route.RegistryRouter;
 import io.millrace.replication.Replication;
 import io.millrace.server.settings.TopicSettingsResolver;
+import io.millrace.teams.TeamCounter;
 import java.util.List;
 
 /** The results of the stages of {@link BrokerStartup}, which later stages use. */

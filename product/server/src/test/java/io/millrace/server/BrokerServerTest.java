@@ -3,7 +3,7 @@ package io.millrace.server;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.metadata.local.ClusterFile;
+import io.millrace.quorum.local.ClusterFile;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;

@@ -1,12 +1,12 @@
 package io.millrace.server;
 
-import io.millrace.broker.share.DeadLetterSettings;
-import io.millrace.broker.share.ShareGroupSettings;
 import io.millrace.broker.topics.TopicDefaults.CoordinatorTopic;
 import io.millrace.coordinator.group.share.ShareGroupConfig;
 import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.queues.share.DeadLetterSettings;
+import io.millrace.queues.share.ShareGroupSettings;
 import io.millrace.server.BrokerKeyEffects.Effect;
 import io.millrace.server.settings.CoordinatorSettings;
 import io.millrace.server.settings.HandlerSettings;

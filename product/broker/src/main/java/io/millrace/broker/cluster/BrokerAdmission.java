@@ -20,7 +20,7 @@ import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.quorum.local.NodeIdentity;
 import java.io.IOException;
 import java.net.Socket;
 import java.util.Optional;

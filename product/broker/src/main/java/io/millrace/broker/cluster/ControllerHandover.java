@@ -2,7 +2,7 @@ package io.millrace.broker.cluster;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.SlowBrokers;
-import io.millrace.metadata.ratis.RatisSettings;
+import io.millrace.quorum.ratis.RatisSettings;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.millrace.broker.cluster;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
-import io.millrace.metadata.ratis.QuorumMembership;
-import io.millrace.metadata.ratis.RatisSettings;
-import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.quorum.ratis.QuorumMembership;
+import io.millrace.quorum.ratis.RatisSettings;
+import io.millrace.quorum.ratis.state.QuorumMember;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,11 +1,11 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.metadata.local.CorruptMetadataException;
-import io.millrace.metadata.local.LogDirIds;
-import io.millrace.metadata.local.NodeIdentity;
-import io.millrace.metadata.ratis.RatisSettings;
-import io.millrace.metadata.ratis.UpgradableMetadataLog;
-import io.millrace.metadata.witness.MetadataWitness;
+import io.millrace.quorum.local.CorruptMetadataException;
+import io.millrace.quorum.local.LogDirIds;
+import io.millrace.quorum.local.NodeIdentity;
+import io.millrace.quorum.ratis.RatisSettings;
+import io.millrace.quorum.ratis.UpgradableMetadataLog;
+import io.millrace.quorum.witness.MetadataWitness;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalInt;

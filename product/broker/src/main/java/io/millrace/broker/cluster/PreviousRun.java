@@ -1,7 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.metadata.MetadataCommand.DataLoss;
-import io.millrace.metadata.local.CleanShutdownFile;
+import io.millrace.quorum.local.CleanShutdownFile;
 import io.millrace.system.BootId;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;

@@ -6,7 +6,7 @@ import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.controller.QuorumState;
-import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.quorum.local.NodeIdentity;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

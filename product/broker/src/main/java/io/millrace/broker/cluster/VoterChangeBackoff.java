@@ -1,6 +1,6 @@
 package io.millrace.broker.cluster;
 
-import io.millrace.metadata.ratis.state.QuorumMember;
+import io.millrace.quorum.ratis.state.QuorumMember;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

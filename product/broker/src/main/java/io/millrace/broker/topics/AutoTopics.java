@@ -16,7 +16,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.TopicConfigs;
 import io.millrace.metadata.controller.ReplicaPlacement;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import io.millrace.security.acl.ClientAccess;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;

@@ -13,7 +13,7 @@ import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog;
-import io.millrace.metadata.local.LocalMetadataLog;
+import io.millrace.quorum.local.LocalMetadataLog;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -11,7 +11,7 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MoveScheduler;
-import io.millrace.metadata.local.LocalMetadataLog;
+import io.millrace.quorum.local.LocalMetadataLog;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;

@@ -15,7 +15,7 @@ import io.millrace.metadata.MetadataCommand.MarkDirectoriesOffline;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.load.LoadReport;
-import io.millrace.metadata.local.LocalMetadataLog;
+import io.millrace.quorum.local.LocalMetadataLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.local.LocalMetadataLog;
+import io.millrace.quorum.local.LocalMetadataLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

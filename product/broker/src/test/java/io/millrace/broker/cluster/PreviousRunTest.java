@@ -3,7 +3,7 @@ package io.millrace.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.MetadataCommand.DataLoss;
-import io.millrace.metadata.local.CleanShutdownFile;
+import io.millrace.quorum.local.CleanShutdownFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

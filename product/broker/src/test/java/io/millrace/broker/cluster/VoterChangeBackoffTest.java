@@ -2,8 +2,8 @@ package io.millrace.broker.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.metadata.ratis.state.QuorumMember;
-import io.millrace.metadata.ratis.state.QuorumMember.Role;
+import io.millrace.quorum.ratis.state.QuorumMember;
+import io.millrace.quorum.ratis.state.QuorumMember.Role;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

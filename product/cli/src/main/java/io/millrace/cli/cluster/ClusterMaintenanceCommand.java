@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.broker.admin.MaintenanceOperation;
+import io.millrace.admin.MaintenanceOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import java.util.List;

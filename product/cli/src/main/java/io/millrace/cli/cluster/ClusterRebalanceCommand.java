@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.broker.admin.CancelMovesOperation;
+import io.millrace.admin.CancelMovesOperation;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.output.Table;

@@ -1,16 +1,16 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.DamageRow;
-import io.millrace.broker.activity.VerifyOperation;
-import io.millrace.broker.activity.VerifyOperation.Target;
-import io.millrace.broker.activity.VerifyRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.DamageRow;
+import io.millrace.insight.activity.VerifyOperation;
+import io.millrace.insight.activity.VerifyOperation.Target;
+import io.millrace.insight.activity.VerifyRow;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.protocol.records.UnreadableOffsets;
 import io.millrace.system.Amounts;

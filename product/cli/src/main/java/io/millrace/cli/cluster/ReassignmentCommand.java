@@ -1,8 +1,8 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.broker.admin.DescribeMovesOperation;
-import io.millrace.broker.admin.DescribeMovesOperation.Plans;
-import io.millrace.broker.admin.MoveOperation;
+import io.millrace.admin.DescribeMovesOperation;
+import io.millrace.admin.DescribeMovesOperation.Plans;
+import io.millrace.admin.MoveOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;

@@ -1,10 +1,10 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.ActivityRows.BalanceRow;
-import io.millrace.broker.activity.BalanceRows;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.ActivityRows.BalanceRow;
+import io.millrace.insight.activity.BalanceRows;
 import io.millrace.metadata.balance.BalancePlan;
 import io.millrace.metadata.balance.BalancePlanner;
 import io.millrace.metadata.balance.Goal;

@@ -2,7 +2,7 @@ package io.millrace.cli.cluster;
 
 import static io.millrace.cli.command.AdminCommand.PARTITION_ORDER;
 
-import io.millrace.broker.verdict.DescribedMinInSync;
+import io.millrace.insight.verdict.DescribedMinInSync;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,6 +1,7 @@
 package io.millrace.cli.connect;
 
 import ch.qos.logback.classic.LoggerContext;
+import io.millrace.api.connector.SecretText;
 import io.millrace.cli.command.BootstrapServers;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CliException;
@@ -16,7 +17,6 @@ import io.millrace.cli.sql.SupervisedQuery;
 import io.millrace.connect.RunningWorker;
 import io.millrace.connect.WorkerSettings;
 import io.millrace.connect.query.QueryHost;
-import io.millrace.protocol.connector.SecretText;
 import java.io.IOException;
 import java.net.BindException;
 import java.net.InetAddress;

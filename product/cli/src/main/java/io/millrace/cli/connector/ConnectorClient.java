@@ -1,16 +1,16 @@
 package io.millrace.cli.connector;
 
+import io.millrace.api.connector.ConnectorChange;
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorList.Row;
+import io.millrace.api.connector.ConnectorOffsets;
+import io.millrace.api.connector.ConnectorReport.Part;
+import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.protocol.connector.ConnectorChange;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorList.Row;
-import io.millrace.protocol.connector.ConnectorOffsets;
-import io.millrace.protocol.connector.ConnectorReport.Part;
-import io.millrace.protocol.connector.ConnectorVerdict;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

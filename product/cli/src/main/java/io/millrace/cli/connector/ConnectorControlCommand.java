@@ -1,11 +1,11 @@
 package io.millrace.cli.connector;
 
+import io.millrace.api.connector.ConnectorChange;
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorVerdict;
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
-import io.millrace.protocol.connector.ConnectorChange;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorVerdict;
-import io.millrace.protocol.connector.SubmittedQuery;
 import java.util.Map;
 import java.util.Set;
 import picocli.CommandLine.Command;

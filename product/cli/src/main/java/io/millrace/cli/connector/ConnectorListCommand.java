@@ -1,8 +1,8 @@
 package io.millrace.cli.connector;
 
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorReport;
 import io.millrace.cli.output.Table;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorReport;
 import io.millrace.system.Amounts;
 import picocli.CommandLine.Command;
 

@@ -1,11 +1,11 @@
 package io.millrace.cli.connector;
 
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorReport;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.output.JsonText;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorReport;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;

@@ -1,7 +1,7 @@
 package io.millrace.cli.context;
 
-import io.millrace.broker.admin.DescribeLoginOperation;
-import io.millrace.broker.admin.DescribeLoginOperation.Login;
+import io.millrace.admin.DescribeLoginOperation;
+import io.millrace.admin.DescribeLoginOperation.Login;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.SavedLogin;

@@ -1,9 +1,9 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.broker.verdict.Diagnosis;
-import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.MetadataProbe;
+import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.insight.verdict.Diagnosis.Level;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

@@ -4,7 +4,7 @@ import static java.util.stream.Collectors.groupingBy;
 import static java.util.stream.Collectors.joining;
 import static java.util.stream.Collectors.toList;
 
-import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.insight.verdict.Diagnosis;
 import io.millrace.migration.admin.ClusterName;
 import io.millrace.system.Amounts;
 import java.util.List;

@@ -2,9 +2,9 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
-import io.millrace.broker.verdict.ClusterFacts;
-import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
-import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.insight.verdict.ClusterFacts;
+import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
+import io.millrace.insight.verdict.Diagnosis;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.protocol.RecordImport;
 import java.util.Collections;

@@ -1,10 +1,10 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.broker.verdict.BrokerChecks;
-import io.millrace.broker.verdict.Diagnosis;
-import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
+import io.millrace.insight.verdict.BrokerChecks;
+import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.storage.inspect.LogInspection;
 import io.millrace.system.Amounts;
 import java.io.IOException;

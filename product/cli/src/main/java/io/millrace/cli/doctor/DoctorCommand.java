@@ -1,9 +1,5 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.broker.verdict.ClusterVerdict;
-import io.millrace.broker.verdict.Diagnosis;
-import io.millrace.broker.verdict.Diagnosis.Level;
-import io.millrace.broker.verdict.GroupChecks;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.CommandErrors;
@@ -12,6 +8,10 @@ import io.millrace.cli.command.MetadataProbe;
 import io.millrace.cli.command.ResultCommand;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.AdminFacts;
+import io.millrace.insight.verdict.ClusterVerdict;
+import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.insight.verdict.Diagnosis.Level;
+import io.millrace.insight.verdict.GroupChecks;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Locale;

@@ -2,10 +2,10 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.broker.verdict.GroupFacts;
-import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.verdict.GroupFacts;
+import io.millrace.insight.verdict.GroupFacts.GroupMember;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;

@@ -2,13 +2,13 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.describePartitions;
 
-import io.millrace.broker.activity.ActivityRows.LagRow;
-import io.millrace.broker.lag.LeaderLogs.Range;
-import io.millrace.broker.verdict.GroupChecks;
-import io.millrace.broker.verdict.GroupFacts.Progress;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.report.LogOffsets;
 import io.millrace.cli.report.ReportedLag;
+import io.millrace.insight.activity.ActivityRows.LagRow;
+import io.millrace.insight.lag.LeaderLogs.Range;
+import io.millrace.insight.verdict.GroupChecks;
+import io.millrace.insight.verdict.GroupFacts.Progress;
 import io.millrace.protocol.operation.ShareCounts;
 import io.millrace.protocol.operation.ShareWaits;
 import java.time.Duration;

@@ -2,15 +2,15 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityRows.BrokerRow;
-import io.millrace.broker.activity.RackRow;
-import io.millrace.broker.verdict.CheckedReports;
-import io.millrace.broker.verdict.ClusterFacts;
-import io.millrace.broker.verdict.Diagnosis;
-import io.millrace.broker.verdict.Diagnosis.Level;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.report.AdminFacts;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityRows.BrokerRow;
+import io.millrace.insight.activity.RackRow;
+import io.millrace.insight.verdict.CheckedReports;
+import io.millrace.insight.verdict.ClusterFacts;
+import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.config.keys.BrokerBearerTokenKeys;
 import io.millrace.metadata.config.keys.BrokerConfigs;

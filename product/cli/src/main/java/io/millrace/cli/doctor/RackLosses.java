@@ -1,10 +1,10 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.broker.verdict.ClusterFacts;
-import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
-import io.millrace.broker.verdict.ClusterFacts.TopicFacts;
-import io.millrace.broker.verdict.Diagnosis;
-import io.millrace.broker.verdict.Diagnosis.Level;
+import io.millrace.insight.verdict.ClusterFacts;
+import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
+import io.millrace.insight.verdict.ClusterFacts.TopicFacts;
+import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.insight.verdict.Diagnosis.Level;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

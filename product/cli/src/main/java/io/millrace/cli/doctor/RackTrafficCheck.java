@@ -1,7 +1,7 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.broker.activity.RackRow;
-import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.insight.activity.RackRow;
+import io.millrace.insight.verdict.Diagnosis;
 import io.millrace.system.Amounts;
 import java.util.Comparator;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.cli.group;
 
-import io.millrace.broker.lag.OffsetWriter;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.MetadataProbe;
+import io.millrace.insight.lag.OffsetWriter;
 import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationClient;

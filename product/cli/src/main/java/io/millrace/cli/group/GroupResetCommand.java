@@ -1,8 +1,5 @@
 package io.millrace.cli.group;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
-import io.millrace.broker.lag.OffsetWriter;
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
@@ -12,6 +9,9 @@ import io.millrace.cli.output.Table;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.GroupLagReader;
 import io.millrace.cli.report.LogOffsets;
+import io.millrace.insight.lag.LeaderLogs.Range;
+import io.millrace.insight.lag.OffsetWriter;
+import io.millrace.insight.lag.StartPoint;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;

@@ -1,7 +1,5 @@
 package io.millrace.cli.group;
 
-import io.millrace.broker.verdict.QueueRetention;
-import io.millrace.broker.verdict.QueueRetention.TopicLimits;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Quantities;
@@ -9,6 +7,8 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.quota.PrefixLimits;
 import io.millrace.cli.report.AdminFacts;
+import io.millrace.insight.verdict.QueueRetention;
+import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;

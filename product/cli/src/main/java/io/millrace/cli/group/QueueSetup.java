@@ -2,13 +2,13 @@ package io.millrace.cli.group;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.broker.api.share.StartQueueOperation;
-import io.millrace.broker.verdict.QueueRetention.TopicLimits;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.migration.admin.RequestRetries;
+import io.millrace.queues.requests.StartQueueOperation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

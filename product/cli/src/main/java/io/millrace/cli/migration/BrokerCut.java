@@ -1,11 +1,11 @@
 package io.millrace.cli.migration;
 
-import io.millrace.broker.restore.TakeCutOperation;
 import io.millrace.migration.backup.CommitCut;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.GroupPositions;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
+import io.millrace.restore.TakeCutOperation;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;

@@ -1,6 +1,5 @@
 package io.millrace.cli.record;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
@@ -19,6 +18,7 @@ import io.millrace.cli.registry.RegistryConnection;
 import io.millrace.cli.registry.RegistryOptions;
 import io.millrace.cli.schema.LocalSchemaOptions;
 import io.millrace.formats.registry.RecordPart;
+import io.millrace.insight.lag.StartPoint;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;

@@ -1,11 +1,11 @@
 package io.millrace.cli.record;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.record.ConsumeCommand.Selection;
 import io.millrace.formats.TimeRange;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.protocol.records.UnreadableOffsets;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.millrace.cli.record;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import io.millrace.formats.TimeRange;
+import io.millrace.insight.lag.LeaderLogs.Range;
+import io.millrace.insight.lag.StartPoint;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Collection;

@@ -1,8 +1,8 @@
 package io.millrace.cli.record;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.lag.StartPoint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,10 +1,10 @@
 package io.millrace.cli.report;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.ReportOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.ReportOperation;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,11 +1,11 @@
 package io.millrace.cli.report;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.ActivityRows;
-import io.millrace.broker.activity.ActivityRows.LagRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.Table;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.ActivityRows;
+import io.millrace.insight.activity.ActivityRows.LagRow;
 import io.millrace.system.Amounts;
 import java.util.Collection;
 import java.util.Comparator;

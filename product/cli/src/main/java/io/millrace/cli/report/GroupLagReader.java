@@ -2,9 +2,9 @@ package io.millrace.cli.report;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.broker.activity.ActivityRows.LagRow;
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.cli.command.AdminCommand;
+import io.millrace.insight.activity.ActivityRows.LagRow;
+import io.millrace.insight.lag.LeaderLogs.Range;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

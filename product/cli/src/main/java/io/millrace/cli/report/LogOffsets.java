@@ -2,10 +2,10 @@ package io.millrace.cli.report;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.TimeSearch;
+import io.millrace.insight.lag.LeaderLogs.Range;
+import io.millrace.insight.lag.StartPoint;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;

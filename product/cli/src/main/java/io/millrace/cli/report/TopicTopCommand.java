@@ -1,9 +1,9 @@
 package io.millrace.cli.report;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.ActivityRows.TopicRow;
 import io.millrace.cli.output.Table;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.ActivityRows.TopicRow;
 import io.millrace.system.Amounts;
 import java.util.Comparator;
 import java.util.List;

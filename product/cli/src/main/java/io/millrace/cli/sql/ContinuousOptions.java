@@ -1,7 +1,7 @@
 package io.millrace.cli.sql;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.sql.Query;
 import io.millrace.sql.continuous.Pipeline;
 import io.millrace.sql.continuous.WindowRules;

@@ -1,6 +1,6 @@
 package io.millrace.cli.sql;
 
-import io.millrace.broker.lag.StartPoint;
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
@@ -11,8 +11,8 @@ import io.millrace.cli.quota.PrefixLimits;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.record.TimeSearch;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.continuous.ContinuousClients;

@@ -1,10 +1,10 @@
 package io.millrace.cli.sql;
 
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorVerdict;
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.connector.ConnectorClient;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorVerdict;
-import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.sql.continuous.Pipeline;
 import io.millrace.sql.continuous.WindowRules;
 import java.time.ZoneId;

@@ -1,12 +1,12 @@
 package io.millrace.cli.sql;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.ConsumeCommand;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.record.TimeSearch;
 import io.millrace.formats.TimeRange;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.sql.Engine;
 import io.millrace.sql.FetchedRanges;
 import io.millrace.sql.Query;

@@ -1,7 +1,7 @@
 package io.millrace.cli.sql;
 
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.protocol.operation.RecordJson;
 import java.io.BufferedReader;
 import java.io.File;

@@ -1,13 +1,13 @@
 package io.millrace.cli.topic;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.DeletedTopicRow;
-import io.millrace.broker.admin.FreeTopicOperation;
-import io.millrace.broker.admin.UndeleteOperation;
+import io.millrace.admin.FreeTopicOperation;
+import io.millrace.admin.UndeleteOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.DeletedTopicRow;
 import io.millrace.migration.admin.AdminResponses;
 import java.util.List;
 import java.util.Optional;

@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
-import io.millrace.broker.activity.UnknownLogRow;
-import io.millrace.broker.admin.AdoptOperation;
+import io.millrace.admin.AdoptOperation;
 import io.millrace.cli.command.CliException;
+import io.millrace.insight.activity.UnknownLogRow;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.TopicExistsException;

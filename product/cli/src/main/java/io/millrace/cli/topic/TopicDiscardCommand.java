@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
-import io.millrace.broker.activity.UnknownLogRow;
-import io.millrace.broker.admin.DiscardOperation;
+import io.millrace.admin.DiscardOperation;
 import io.millrace.cli.command.Confirmation;
+import io.millrace.insight.activity.UnknownLogRow;
 import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

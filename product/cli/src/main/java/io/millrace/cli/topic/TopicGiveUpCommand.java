@@ -1,14 +1,14 @@
 package io.millrace.cli.topic;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.DamageRow;
-import io.millrace.broker.admin.GiveUpOperation;
+import io.millrace.admin.GiveUpOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.DamageRow;
 import io.millrace.storage.LogRepairs;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.millrace.cli.topic;
 
-import io.millrace.broker.admin.PinOperation;
+import io.millrace.admin.PinOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import org.apache.kafka.clients.admin.Admin;

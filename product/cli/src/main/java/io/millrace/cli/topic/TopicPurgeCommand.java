@@ -1,12 +1,12 @@
 package io.millrace.cli.topic;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.record.PointOption;
 import io.millrace.cli.report.AdminFacts;
 import io.millrace.cli.report.LogOffsets;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;

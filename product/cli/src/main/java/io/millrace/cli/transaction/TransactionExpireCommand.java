@@ -1,10 +1,10 @@
 package io.millrace.cli.transaction;
 
-import io.millrace.broker.teams.ExpireTransactionalIdsOperation;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.Quantities;
+import io.millrace.teams.ExpireTransactionalIdsOperation;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;

@@ -2,6 +2,7 @@ package io.millrace.cli.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.connector.SecretText;
 import io.millrace.cli.apply.file.DesiredFiles;
 import io.millrace.cli.apply.file.ExportDocument;
 import io.millrace.cli.apply.plan.ActualState;
@@ -20,7 +21,6 @@ import io.millrace.cli.apply.plan.Section;
 import io.millrace.cli.apply.plan.SettingDiff;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.schema.SchemaReference;
-import io.millrace.protocol.connector.SecretText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;

@@ -2,7 +2,7 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.verdict.DescribedMinInSync;
+import io.millrace.insight.verdict.DescribedMinInSync;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;

@@ -2,8 +2,8 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.activity.ActivityReport;
-import io.millrace.broker.activity.VerifyRow;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.VerifyRow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

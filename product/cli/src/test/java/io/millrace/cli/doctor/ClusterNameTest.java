@@ -2,9 +2,9 @@ package io.millrace.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.verdict.Diagnosis;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.migration.LocalCluster;
+import io.millrace.insight.verdict.Diagnosis;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -2,8 +2,8 @@ package io.millrace.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.activity.ActivityRows.BrokerRow;
-import io.millrace.broker.verdict.Diagnosis;
+import io.millrace.insight.activity.ActivityRows.BrokerRow;
+import io.millrace.insight.verdict.Diagnosis;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;

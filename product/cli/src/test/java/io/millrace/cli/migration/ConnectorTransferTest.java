@@ -3,7 +3,7 @@ package io.millrace.cli.migration;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.command.ExitCode;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

@@ -8,7 +8,7 @@ import static io.millrace.cli.migration.BucketBrokers.records;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.cli.command.ExitCode;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

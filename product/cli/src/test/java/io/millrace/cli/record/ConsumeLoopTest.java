@@ -3,9 +3,9 @@ package io.millrace.cli.record;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.print.TextFormatter;
+import io.millrace.insight.lag.StartPoint;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

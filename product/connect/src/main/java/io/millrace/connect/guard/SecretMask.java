@@ -1,8 +1,8 @@
 package io.millrace.connect.guard;
 
 import com.google.common.base.Splitter;
-import io.millrace.protocol.connector.HarmlessSettings;
-import io.millrace.protocol.connector.SecretText;
+import io.millrace.api.connector.HarmlessSettings;
+import io.millrace.api.connector.SecretText;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;

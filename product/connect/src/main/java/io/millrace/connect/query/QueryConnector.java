@@ -1,6 +1,6 @@
 package io.millrace.connect.query;
 
-import io.millrace.protocol.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedQuery;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.millrace.connect.query;
 
-import io.millrace.protocol.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedQuery;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

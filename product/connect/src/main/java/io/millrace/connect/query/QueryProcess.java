@@ -1,6 +1,6 @@
 package io.millrace.connect.query;
 
-import io.millrace.protocol.connector.SubmittedQuery;
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.UntrustedText;
 import java.io.BufferedReader;

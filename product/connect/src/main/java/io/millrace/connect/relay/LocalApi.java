@@ -1,7 +1,7 @@
 package io.millrace.connect.relay;
 
 import com.fasterxml.jackson.jakarta.rs.json.JacksonJsonProvider;
-import io.millrace.protocol.connector.WorkerCall;
+import io.millrace.api.connector.WorkerCall;
 import jakarta.ws.rs.core.HttpHeaders;
 import jakarta.ws.rs.core.MediaType;
 import java.io.ByteArrayInputStream;

@@ -3,7 +3,7 @@ package io.millrace.connect.relay;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.millrace.protocol.connector.WorkerCall;
+import io.millrace.api.connector.WorkerCall;
 import jakarta.ws.rs.core.HttpHeaders;
 import java.net.URI;
 import java.net.http.HttpResponse;

@@ -1,8 +1,8 @@
 package io.millrace.connect.relay;
 
-import io.millrace.protocol.connector.ConnectTopics;
-import io.millrace.protocol.connector.WorkerCall;
-import io.millrace.protocol.connector.WorkerCall.Reply;
+import io.millrace.api.connector.WorkerCall;
+import io.millrace.api.connector.WorkerCall.Reply;
+import io.millrace.protocol.ConnectTopics;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.BlockingPool;
 import java.net.URI;

@@ -1,8 +1,8 @@
 package io.millrace.connect.relay;
 
+import io.millrace.api.connector.ConnectorReport;
 import io.millrace.migration.admin.AdminResponses;
-import io.millrace.protocol.connector.ConnectTopics;
-import io.millrace.protocol.connector.ConnectorReport;
+import io.millrace.protocol.ConnectTopics;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

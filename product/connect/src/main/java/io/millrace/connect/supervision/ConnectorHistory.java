@@ -1,8 +1,8 @@
 package io.millrace.connect.supervision;
 
-import io.millrace.protocol.connector.ConnectorReport;
-import io.millrace.protocol.connector.ConnectorReport.Part;
-import io.millrace.protocol.connector.ConnectorVerdict;
+import io.millrace.api.connector.ConnectorReport;
+import io.millrace.api.connector.ConnectorReport.Part;
+import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.system.Backoff;
 import java.util.HashMap;
 import java.util.List;

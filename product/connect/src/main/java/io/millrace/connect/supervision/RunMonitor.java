@@ -2,9 +2,9 @@ package io.millrace.connect.supervision;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.millrace.api.connector.ConnectorReport.Skipped;
+import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.connect.relay.WorkerCalls;
-import io.millrace.protocol.connector.ConnectorReport.Skipped;
-import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.operation.RecordJson;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,10 +2,10 @@ package io.millrace.connect.supervision;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import io.millrace.api.connector.ConnectorReport.Part;
+import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.connect.guard.ConnectorSecrets;
 import io.millrace.connect.relay.WorkerCalls;
-import io.millrace.protocol.connector.ConnectorReport.Part;
-import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.time.Duration;

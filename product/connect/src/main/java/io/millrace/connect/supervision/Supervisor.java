@@ -1,15 +1,15 @@
 package io.millrace.connect.supervision;
 
+import io.millrace.api.connector.ConnectorReport;
+import io.millrace.api.connector.ConnectorReport.Connector;
+import io.millrace.api.connector.ConnectorReport.Part;
+import io.millrace.api.connector.ConnectorReport.Skipped;
+import io.millrace.api.connector.ConnectorVerdict;
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.connect.guard.ConnectorSecrets;
 import io.millrace.connect.guard.SecretMask;
 import io.millrace.connect.relay.WorkerCalls;
 import io.millrace.connect.relay.WorkerTopics;
-import io.millrace.protocol.connector.ConnectorReport;
-import io.millrace.protocol.connector.ConnectorReport.Connector;
-import io.millrace.protocol.connector.ConnectorReport.Part;
-import io.millrace.protocol.connector.ConnectorReport.Skipped;
-import io.millrace.protocol.connector.ConnectorVerdict;
-import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.system.UntrustedText;
 import java.net.URI;
 import java.util.ArrayList;

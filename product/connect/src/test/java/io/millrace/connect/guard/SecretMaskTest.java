@@ -2,7 +2,7 @@ package io.millrace.connect.guard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.protocol.connector.HarmlessSettings;
+import io.millrace.api.connector.HarmlessSettings;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;

@@ -2,11 +2,11 @@ package io.millrace.connect.supervision;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.connector.ConnectorReport;
+import io.millrace.api.connector.ConnectorReport.Part;
+import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.connect.supervision.ConnectorHistory.Repeatable;
 import io.millrace.connect.supervision.SourceProgress.Counters;
-import io.millrace.protocol.connector.ConnectorReport;
-import io.millrace.protocol.connector.ConnectorReport.Part;
-import io.millrace.protocol.connector.ConnectorVerdict;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,13 +1,13 @@
 package io.millrace.console.cluster;
 
+import io.millrace.api.connector.ConnectorChange;
+import io.millrace.api.connector.ConnectorClasses;
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorValidation;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.protocol.connector.ConnectorChange;
-import io.millrace.protocol.connector.ConnectorClasses;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorValidation;
 import io.millrace.security.acl.InvisibleCharacters;
 import java.util.Comparator;
 import java.util.Map;

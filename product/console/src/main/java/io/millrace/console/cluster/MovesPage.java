@@ -1,15 +1,15 @@
 package io.millrace.console.cluster;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityRows.BalanceRow;
-import io.millrace.broker.admin.CancelMovesOperation;
-import io.millrace.broker.admin.DescribeMovesOperation;
-import io.millrace.broker.admin.MoveOperation;
+import io.millrace.admin.CancelMovesOperation;
+import io.millrace.admin.DescribeMovesOperation;
+import io.millrace.admin.MoveOperation;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityRows.BalanceRow;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;

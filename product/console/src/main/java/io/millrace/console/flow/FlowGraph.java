@@ -1,14 +1,14 @@
 package io.millrace.console.flow;
 
-import io.millrace.broker.activity.ActivityRows.TopicRow;
-import io.millrace.broker.activity.ActivityRows.WriterRow;
-import io.millrace.broker.lag.LagTotal;
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorReport.Connector;
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.console.flow.FlowEdge.Action;
 import io.millrace.console.flow.FlowNode.Kind;
 import io.millrace.console.view.ConsoleView.Group;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorReport.Connector;
-import io.millrace.protocol.connector.SubmittedQuery;
+import io.millrace.insight.activity.ActivityRows.TopicRow;
+import io.millrace.insight.activity.ActivityRows.WriterRow;
+import io.millrace.insight.lag.LagTotal;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,6 +1,6 @@
 package io.millrace.console.flow;
 
-import io.millrace.broker.lag.LagTotal;
+import io.millrace.insight.lag.LagTotal;
 import java.util.Comparator;
 
 /** The rate of writes and the lag of a node or an edge. The components of the lag are those of {@link LagTotal}. */

@@ -1,17 +1,17 @@
 package io.millrace.console.flow;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.ActivityRows.TopicRow;
-import io.millrace.broker.activity.ActivityRows.WriterRow;
-import io.millrace.broker.lag.LagTotal;
+import io.millrace.api.connector.ConnectorList;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.ActivityRows.TopicRow;
+import io.millrace.insight.activity.ActivityRows.WriterRow;
+import io.millrace.insight.lag.LagTotal;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.keys.GroupConfigs;
-import io.millrace.protocol.connector.ConnectorList;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;

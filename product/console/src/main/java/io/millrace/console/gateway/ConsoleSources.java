@@ -1,8 +1,8 @@
 package io.millrace.console.gateway;
 
-import io.millrace.broker.activity.ClusterActivity;
-import io.millrace.broker.lag.LeaderLogs;
 import io.millrace.formats.registry.RegistryTransport;
+import io.millrace.insight.activity.ClusterActivity;
+import io.millrace.insight.lag.LeaderLogs;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.network.NetworkServer;

@@ -1,11 +1,11 @@
 package io.millrace.console.gateway;
 
-import io.millrace.broker.lag.Await;
-import io.millrace.broker.lag.ConsumerLag.PartitionLag;
-import io.millrace.broker.lag.GroupPosition;
-import io.millrace.broker.lag.GroupPositionReader;
+import io.millrace.broker.api.Await;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
+import io.millrace.insight.lag.ConsumerLag.PartitionLag;
+import io.millrace.insight.lag.GroupPosition;
+import io.millrace.insight.lag.GroupPositionReader;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.security.acl.ClientAccess;

@@ -1,9 +1,9 @@
 package io.millrace.console.gateway;
 
-import io.millrace.broker.lag.MemberPartitions;
-import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView.Group;
+import io.millrace.insight.lag.MemberPartitions;
+import io.millrace.insight.verdict.GroupFacts.GroupMember;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

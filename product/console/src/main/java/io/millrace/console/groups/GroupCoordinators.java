@@ -1,8 +1,8 @@
 package io.millrace.console.groups;
 
-import io.millrace.broker.lag.OffsetWriter;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.insight.lag.OffsetWriter;
 import io.millrace.protocol.operation.OperationClient;
 import java.io.IOException;
 import java.util.List;

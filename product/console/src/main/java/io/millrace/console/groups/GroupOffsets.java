@@ -1,10 +1,10 @@
 package io.millrace.console.groups;
 
-import io.millrace.broker.lag.GroupPosition;
-import io.millrace.broker.lag.LagTotal;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
+import io.millrace.insight.lag.GroupPosition;
+import io.millrace.insight.lag.LagTotal;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

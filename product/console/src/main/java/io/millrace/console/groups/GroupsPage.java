@@ -1,10 +1,5 @@
 package io.millrace.console.groups;
 
-import io.millrace.broker.api.share.GroupRedrive;
-import io.millrace.broker.lag.ConsumerLag.PartitionLag;
-import io.millrace.broker.lag.GroupPosition;
-import io.millrace.broker.lag.LagTotal;
-import io.millrace.broker.verdict.GroupFacts.GroupMember;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -14,10 +9,15 @@ import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
+import io.millrace.insight.lag.ConsumerLag.PartitionLag;
+import io.millrace.insight.lag.GroupPosition;
+import io.millrace.insight.lag.LagTotal;
+import io.millrace.insight.verdict.GroupFacts.GroupMember;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.protocol.operation.ShareCounts;
 import io.millrace.protocol.operation.ShareWaits;
+import io.millrace.queues.requests.GroupRedrive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,14 +1,14 @@
 package io.millrace.console.groups;
 
-import io.millrace.broker.lag.ConsumerLag.PartitionLag;
-import io.millrace.broker.verdict.ClusterFacts.PartitionFacts;
-import io.millrace.broker.verdict.Diagnosis;
-import io.millrace.broker.verdict.GroupChecks;
-import io.millrace.broker.verdict.GroupFacts;
-import io.millrace.broker.verdict.GroupFacts.GroupMember;
-import io.millrace.broker.verdict.GroupFacts.Progress;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
+import io.millrace.insight.lag.ConsumerLag.PartitionLag;
+import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
+import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.insight.verdict.GroupChecks;
+import io.millrace.insight.verdict.GroupFacts;
+import io.millrace.insight.verdict.GroupFacts.GroupMember;
+import io.millrace.insight.verdict.GroupFacts.Progress;
 import io.millrace.protocol.operation.ShareWaits;
 import java.io.IOException;
 import java.util.HashSet;

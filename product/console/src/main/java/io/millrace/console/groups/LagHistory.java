@@ -1,7 +1,7 @@
 package io.millrace.console.groups;
 
-import io.millrace.broker.lag.ConsumerLag.PartitionLag;
-import io.millrace.broker.lag.LagTotal;
+import io.millrace.insight.lag.ConsumerLag.PartitionLag;
+import io.millrace.insight.lag.LagTotal;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,15 +1,15 @@
 package io.millrace.console.groups;
 
-import io.millrace.broker.lag.GroupPosition;
-import io.millrace.broker.lag.LeaderLogs.Range;
-import io.millrace.broker.lag.OffsetWriter;
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
+import io.millrace.insight.lag.GroupPosition;
+import io.millrace.insight.lag.LeaderLogs.Range;
+import io.millrace.insight.lag.OffsetWriter;
+import io.millrace.insight.lag.StartPoint;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

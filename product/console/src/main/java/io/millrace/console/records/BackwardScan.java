@@ -1,10 +1,10 @@
 package io.millrace.console.records;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.records.NewestMatches.Position;
 import io.millrace.console.records.NewestMatches.Step;
 import io.millrace.console.records.RecordQuery.Match;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.protocol.records.FetchedBatches;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.millrace.console.records;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.formats.KeyPartitioner;
 import io.millrace.formats.KeySample;
+import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.records.FetchedBatches;

@@ -1,7 +1,7 @@
 package io.millrace.console.records;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.records.RecordQuery.Match;
+import io.millrace.insight.lag.LeaderLogs.Range;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Comparator;

@@ -1,6 +1,5 @@
 package io.millrace.console.records;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
@@ -12,6 +11,7 @@ import io.millrace.formats.registry.SchemaEncoder;
 import io.millrace.formats.schema.InvalidSchemaException;
 import io.millrace.formats.schema.SchemaMismatchException;
 import io.millrace.formats.schema.UnpairedSurrogates;
+import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.TopicImage;
 import io.millrace.network.user.ThrottledException;

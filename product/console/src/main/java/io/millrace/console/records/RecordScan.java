@@ -1,9 +1,9 @@
 package io.millrace.console.records;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.DamageRow;
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.DamageRow;
+import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.protocol.LeaderClient;
 import io.millrace.protocol.records.FetchedBatches;

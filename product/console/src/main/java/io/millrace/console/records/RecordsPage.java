@@ -1,12 +1,12 @@
 package io.millrace.console.records;
 
-import io.millrace.broker.lag.LeaderLogs.Range;
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.console.records.NewestMatches.Position;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
+import io.millrace.insight.lag.LeaderLogs.Range;
+import io.millrace.insight.lag.StartPoint;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;

@@ -1,8 +1,8 @@
 package io.millrace.console.view;
 
-import io.millrace.broker.verdict.Diagnosis;
-import io.millrace.broker.verdict.Diagnosis.Finding;
-import io.millrace.broker.verdict.Diagnosis.Level;
+import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.insight.verdict.Diagnosis.Finding;
+import io.millrace.insight.verdict.Diagnosis.Level;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

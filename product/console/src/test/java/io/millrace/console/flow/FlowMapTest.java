@@ -2,18 +2,18 @@ package io.millrace.console.flow;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.activity.ActivityRows.TopicRow;
-import io.millrace.broker.activity.ActivityRows.WriterRow;
-import io.millrace.broker.lag.LagTotal;
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorReport.Connector;
+import io.millrace.api.connector.ConnectorReport.History;
+import io.millrace.api.connector.ConnectorReport.Part;
+import io.millrace.api.connector.ConnectorReport.Skipped;
+import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.console.flow.FlowExcerpt.Box;
 import io.millrace.console.flow.FlowExcerpt.Drawing;
 import io.millrace.console.view.ConsoleView.Group;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorReport.Connector;
-import io.millrace.protocol.connector.ConnectorReport.History;
-import io.millrace.protocol.connector.ConnectorReport.Part;
-import io.millrace.protocol.connector.ConnectorReport.Skipped;
-import io.millrace.protocol.connector.ConnectorVerdict;
+import io.millrace.insight.activity.ActivityRows.TopicRow;
+import io.millrace.insight.activity.ActivityRows.WriterRow;
+import io.millrace.insight.lag.LagTotal;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

@@ -2,9 +2,9 @@ package io.millrace.console.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.lag.ConsumerLag.PartitionLag;
-import io.millrace.broker.lag.LeaderLogs.Range;
 import io.millrace.console.view.ConsoleView;
+import io.millrace.insight.lag.ConsumerLag.PartitionLag;
+import io.millrace.insight.lag.LeaderLogs.Range;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Map;

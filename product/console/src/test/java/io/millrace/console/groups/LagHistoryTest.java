@@ -2,8 +2,8 @@ package io.millrace.console.groups;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.broker.lag.ConsumerLag.PartitionLag;
-import io.millrace.broker.lag.LeaderLogs;
+import io.millrace.insight.lag.ConsumerLag.PartitionLag;
+import io.millrace.insight.lag.LeaderLogs;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;

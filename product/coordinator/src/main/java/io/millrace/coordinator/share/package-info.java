@@ -7,7 +7,6 @@
  * {@link io.millrace.coordinator.share.ShareStateStore}     one request about one group and partition -> result
  * {@link io.millrace.coordinator.share.ShareCoordinator}    the store for the shards that this broker leads
  * ShareCoordinatorShard   decides requests: fences old leaders, merges states
- * share.delivery          the partition leader's part: which member has which record
  * </pre>
  */
 @NullMarked

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.SimulatedWorld;
-import io.millrace.coordinator.Timestamps;
-import io.millrace.coordinator.share.delivery.DeliveryLimits;
-import io.millrace.coordinator.share.delivery.ShareDeliveries;
-import io.millrace.coordinator.share.delivery.WaitPolicy;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
@@ -18,9 +14,6 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
 
 class ShareCoordinatorTest {
-    private static final int LOCK_MS = 30_000;
-    private static final long START_MS = 1_000_000;
-
     private final SimulatedWorld world = new SimulatedWorld();
     private final StateBudget budget = new StateBudget(StateKind.SHARE_STATE, 10_000);
     private final ShareCoordinator coordinator = new ShareCoordinator(
@@ -93,60 +86,6 @@ class ShareCoordinatorTest {
                 .isEqualTo(Errors.NONE);
         assertThat(submit(new ShareStateRequest.Write(key(0), 0, 0, 3, 0, List.of(), failed)))
                 .isEqualTo(Errors.FENCED_STATE_EPOCH);
-    }
-
-    @Test
-    void newLeaderWhoseClockIsAheadWaitsAWholeLockAlsoAfterAnEarlierFailover() {
-        storeLockAndFailOver();
-
-        assertThat(load(2, new Timestamps(START_MS + LOCK_MS, 0)).nextDueMs()).isEqualTo(LOCK_MS);
-    }
-
-    @Test
-    void sameLeaderContinuesALockWhenItLoadsTheStateAgain() {
-        storeLockAndFailOver();
-        var later = new Timestamps(START_MS + 1_000, 1_000);
-
-        ShareDeliveries reloaded = load(1, later);
-        store(1, reloaded, later);
-
-        assertThat(reloaded.nextDueMs()).isEqualTo(LOCK_MS);
-        assertThat(load(2, later).nextDueMs()).isEqualTo(1_000 + LOCK_MS);
-    }
-
-    @Test
-    void lockThatHasEndedDoesNotStartAgainWithANewLeader() {
-        var later = new Timestamps(START_MS + LOCK_MS, LOCK_MS);
-        store(1, storeLockAndFailOver(), later);
-
-        assertThat(load(2, later).nextDueMs()).isEqualTo(Long.MAX_VALUE);
-    }
-
-    /** The leader of epoch 0 has locked a record, and that of epoch 1 has loaded and stored the state. */
-    private ShareDeliveries storeLockAndFailOver() {
-        coordinator.onElection(0, 1);
-        world.settle();
-        initialize(0);
-        var locked = new StateBatch(0, 0, StateBatch.AVAILABLE, (short) 1);
-        submit(new ShareStateRequest.Write(key(0), 0, 0, 0, 0, List.of(locked), Redrives.NONE));
-        var now = new Timestamps(START_MS, 0);
-        ShareDeliveries deliveries = load(1, now);
-        store(1, deliveries, now);
-        return deliveries;
-    }
-
-    private ShareDeliveries load(int leaderEpoch, Timestamps now) {
-        ShareState state = world.await(coordinator.submit(new ShareStateRequest.Read(key(0), leaderEpoch)))
-                .state();
-        var limits =
-                new DeliveryLimits(5, 100, LOCK_MS, DeliveryLimits.GivenUp.DROPPED, new WaitPolicy(0, 0, 0, true, 100));
-        return new ShareDeliveries(state.startOffset(), state.batches(), limits, now);
-    }
-
-    private void store(int leaderEpoch, ShareDeliveries deliveries, Timestamps now) {
-        List<StateBatch> batches = deliveries.persistentState(now);
-        assertThat(submit(new ShareStateRequest.Write(key(0), 0, leaderEpoch, 0, 0, batches, Redrives.NONE)))
-                .isEqualTo(Errors.NONE);
     }
 
     @Test

@@ -2,7 +2,7 @@ package io.millrace.metadata.config;
 
 import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.metadata.config.keys.TopicConfigs;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.util.Map;
 import org.apache.kafka.common.config.TopicConfig;
 

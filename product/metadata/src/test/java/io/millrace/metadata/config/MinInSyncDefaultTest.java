@@ -1,7 +1,6 @@
 package io.millrace.metadata.config;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
@@ -15,10 +14,6 @@ import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.SinglePartitionCluster;
-import io.millrace.metadata.local.LocalMetadataLog;
-import io.millrace.metadata.ratis.UpgradableMetadataLog;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -26,7 +21,6 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -105,15 +99,6 @@ class MinInSyncDefaultTest {
         assertMinimum(cluster, plain, 1);
         cluster.apply(cluster.alterInSync(0, 1, 3));
         assertMinimum(cluster, plain, 2);
-    }
-
-    @Test
-    void isNoSettingThatKeepsAnEmptyBrokerFromJoining(@TempDir Path directory) throws IOException {
-        try (LocalMetadataLog log = LocalMetadataLog.open(directory)) {
-            log.submit(new CreateCluster(new Uuid(1, 1), FeatureLevel.LATEST)).join();
-        }
-        assertThatCode(() -> UpgradableMetadataLog.requireNoTopicsOrConfigs(directory))
-                .doesNotThrowAnyException();
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.FeatureLevel;
+import io.millrace.metadata.InMemoryMetadataLog;
 import io.millrace.metadata.MetadataCommand.AlterPartitions;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
@@ -19,8 +20,6 @@ import io.millrace.metadata.codec.ControllerRequestCodec;
 import io.millrace.metadata.controller.BrokerLiveness.Heartbeat;
 import io.millrace.metadata.controller.BrokerLiveness.HeartbeatResponse;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
-import io.millrace.metadata.local.LocalMetadataLog;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -34,21 +33,19 @@ import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
-/** The tasks of the controller on a real log, with a simulated clock. */
+/** The tasks of the controller with a simulated clock. */
 class ControllerTasksTest {
     private static final long SESSION = 9_000;
     private static final long PAUSE = 5 * SESSION / 10;
     private static final Uuid TOPIC = new Uuid(2, 2);
 
     private final AtomicLong clock = new AtomicLong();
-    private LocalMetadataLog log;
+    private final InMemoryMetadataLog log = new InMemoryMetadataLog();
     private ControllerTasks tasks;
 
     @BeforeEach
-    void open(@TempDir Path directory) throws Exception {
-        log = LocalMetadataLog.open(directory);
+    void open() {
         tasks = new ControllerTasks(
                 log,
                 new ControllerTasks.Settings(SESSION, true, 5 * SESSION, MoveScheduler.Settings.DISABLED),

@@ -23,7 +23,7 @@ import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.migration.schemas.ClusterSchemas;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.millrace.migration.records.LogComparison;
 import io.millrace.migration.records.PartitionCopy;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.millrace.migration.records.BatchSource;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.CommittedValues;
 import io.millrace.migration.records.PartitionRange;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.millrace.migration.cluster;
 
 import io.millrace.migration.MigrationException;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Set;

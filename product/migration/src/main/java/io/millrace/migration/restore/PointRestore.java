@@ -17,7 +17,7 @@ import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
 import io.millrace.migration.schemas.SchemaImport;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import io.millrace.remote.restore.PointSummary;
 import io.millrace.remote.restore.SavedPartition;
 import io.millrace.remote.store.ObjectStore;

@@ -1,9 +1,9 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.activity.ActivityRows;
-import io.millrace.broker.activity.ActivityRows.ClientRow;
-import io.millrace.broker.activity.ActivityRows.WriterRow;
-import io.millrace.broker.activity.BrokerActivity;
+import io.millrace.insight.activity.ActivityRows;
+import io.millrace.insight.activity.ActivityRows.ClientRow;
+import io.millrace.insight.activity.ActivityRows.WriterRow;
+import io.millrace.insight.activity.BrokerActivity;
 import io.millrace.storage.LogStore;
 import java.util.Comparator;
 import java.util.List;

@@ -1,13 +1,11 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.activity.BrokerActivity;
-import io.millrace.broker.activity.RackRow;
-import io.millrace.broker.api.share.DeadLetterCounter;
-import io.millrace.broker.connector.ConnectorReports;
-import io.millrace.broker.lag.ConsumerLag;
-import io.millrace.broker.lag.CoordinatedGroups;
-import io.millrace.broker.share.SharePartitions;
+import io.millrace.admin.connector.ConnectorReports;
 import io.millrace.http.HttpBudgets;
+import io.millrace.insight.activity.BrokerActivity;
+import io.millrace.insight.activity.RackRow;
+import io.millrace.insight.lag.ConsumerLag;
+import io.millrace.insight.lag.CoordinatedGroups;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
@@ -16,6 +14,8 @@ import io.millrace.metadata.controller.QuorumState;
 import io.millrace.monitoring.telemetry.PushedMetrics;
 import io.millrace.network.NetworkServer;
 import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.queues.requests.DeadLetterCounter;
+import io.millrace.queues.share.SharePartitions;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.repair.RepairEvents;
 import io.millrace.storage.FlushTimes;

@@ -1,7 +1,7 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.connector.ConnectorReports;
-import io.millrace.protocol.connector.ConnectorList;
+import io.millrace.admin.connector.ConnectorReports;
+import io.millrace.api.connector.ConnectorList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

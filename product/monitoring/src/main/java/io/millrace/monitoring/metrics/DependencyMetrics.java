@@ -1,7 +1,7 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.activity.BrokerActivity;
-import io.millrace.broker.activity.DependencyRow;
+import io.millrace.insight.activity.BrokerActivity;
+import io.millrace.insight.activity.DependencyRow;
 import java.util.List;
 
 /** The services and files outside this broker on which it depends. */

@@ -1,8 +1,8 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.lag.ConsumerLag;
-import io.millrace.broker.lag.CoordinatedGroups;
-import io.millrace.broker.lag.LagTotal;
+import io.millrace.insight.lag.ConsumerLag;
+import io.millrace.insight.lag.CoordinatedGroups;
+import io.millrace.insight.lag.LagTotal;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

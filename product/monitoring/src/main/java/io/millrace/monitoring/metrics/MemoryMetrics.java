@@ -1,6 +1,6 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.activity.MemoryRow;
+import io.millrace.insight.activity.MemoryRow;
 import java.util.List;
 
 /** The memory budgets of this broker, by kind of state. */

@@ -1,6 +1,6 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.activity.PartitionStates;
+import io.millrace.insight.activity.PartitionStates;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
 import io.millrace.replication.Replicas;

@@ -1,9 +1,9 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.share.DeadLetterCounts;
-import io.millrace.broker.share.SharePartitions;
-import io.millrace.broker.share.SharePartitions.GroupTopic;
-import io.millrace.broker.share.ShareRecordCounts;
+import io.millrace.queues.share.DeadLetterCounts;
+import io.millrace.queues.share.SharePartitions;
+import io.millrace.queues.share.SharePartitions.GroupTopic;
+import io.millrace.queues.share.ShareRecordCounts;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;

@@ -1,14 +1,14 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.broker.restore.RestorePointStatus;
-import io.millrace.broker.tiering.BrokerTiering;
-import io.millrace.broker.tiering.TieredRow;
-import io.millrace.broker.tiering.TieringSources;
+import io.millrace.insight.tiering.BrokerTiering;
+import io.millrace.insight.tiering.TieredRow;
+import io.millrace.insight.tiering.TieringSources;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.remote.cluster.CountingStore.Requests;
 import io.millrace.remote.read.ReadStatus;
 import io.millrace.remote.upload.UploadStatus;
 import io.millrace.remote.verify.ObjectLoss;
+import io.millrace.restore.RestorePointStatus;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.ToLongFunction;

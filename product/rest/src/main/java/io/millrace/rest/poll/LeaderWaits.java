@@ -2,7 +2,7 @@ package io.millrace.rest.poll;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
-import io.millrace.broker.lag.Await;
+import io.millrace.broker.api.Await;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;

@@ -1,6 +1,6 @@
 package io.millrace.rest.poll;
 
-import io.millrace.broker.lag.Await;
+import io.millrace.broker.api.Await;
 import io.millrace.metadata.TopicImage;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.rest.QueryParameters;

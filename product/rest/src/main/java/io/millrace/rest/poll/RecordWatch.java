@@ -1,13 +1,13 @@
 package io.millrace.rest.poll;
 
 import com.google.common.collect.Maps;
-import io.millrace.broker.api.share.AwaitRecordsOperation;
-import io.millrace.broker.api.share.AwaitRecordsOperation.Request;
-import io.millrace.broker.api.share.AwaitRecordsOperation.Response;
-import io.millrace.broker.api.share.AwaitRecordsOperation.Watched;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
+import io.millrace.queues.requests.AwaitRecordsOperation;
+import io.millrace.queues.requests.AwaitRecordsOperation.Request;
+import io.millrace.queues.requests.AwaitRecordsOperation.Response;
+import io.millrace.queues.requests.AwaitRecordsOperation.Watched;
 import io.millrace.rest.RestSources;
 import io.millrace.system.BlockingPool;
 import java.util.ArrayList;

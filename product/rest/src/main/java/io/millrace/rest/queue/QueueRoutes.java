@@ -1,8 +1,8 @@
 package io.millrace.rest.queue;
 
 import com.google.common.collect.Sets;
-import io.millrace.coordinator.share.delivery.Acknowledgement;
 import io.millrace.http.HttpAnswer;
+import io.millrace.queues.delivery.Acknowledgement;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.RestRoute;

@@ -2,12 +2,12 @@ package io.millrace.rest.queue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.util.concurrent.RateLimiter;
+import io.millrace.broker.api.Await;
 import io.millrace.broker.api.Futures;
-import io.millrace.broker.api.share.SettleRecordsOperation;
-import io.millrace.broker.api.share.SettleRecordsOperation.Settlement;
-import io.millrace.broker.lag.Await;
 import io.millrace.http.HttpAnswer;
 import io.millrace.network.user.ThrottledException;
+import io.millrace.queues.requests.SettleRecordsOperation;
+import io.millrace.queues.requests.SettleRecordsOperation.Settlement;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.poll.PollSteps;

@@ -1,7 +1,7 @@
 package io.millrace.rest.read;
 
-import io.millrace.broker.lag.LeaderLogs;
-import io.millrace.broker.lag.StartPoint;
+import io.millrace.insight.lag.LeaderLogs;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RackSettings;
 import io.millrace.metadata.TopicImage;

@@ -2,10 +2,10 @@ package io.millrace.rest.read;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.http.ChargedBytes;
 import io.millrace.http.HttpAnswer;
 import io.millrace.http.HttpBody;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.poll.PollSteps;

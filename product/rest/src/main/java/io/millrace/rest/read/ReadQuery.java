@@ -1,9 +1,9 @@
 package io.millrace.rest.read;
 
-import io.millrace.broker.lag.StartPoint;
 import io.millrace.formats.LiteralFilter;
 import io.millrace.formats.RecordFields;
 import io.millrace.formats.RecordFilter;
+import io.millrace.insight.lag.StartPoint;
 import io.millrace.rest.QueryParameters;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;

@@ -1,7 +1,7 @@
 package io.millrace.security.acl;
 
 import io.millrace.metadata.InternalTopics;
-import io.millrace.protocol.connector.ConnectTopics;
+import io.millrace.protocol.ConnectTopics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

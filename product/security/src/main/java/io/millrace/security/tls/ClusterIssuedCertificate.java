@@ -1,7 +1,7 @@
 package io.millrace.security.tls;
 
-import io.millrace.metadata.local.DurableFiles;
 import io.millrace.security.OwnerOnlyFile;
+import io.millrace.system.DurableFiles;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

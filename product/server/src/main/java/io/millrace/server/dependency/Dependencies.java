@@ -1,8 +1,8 @@
 package io.millrace.server.dependency;
 
-import io.millrace.broker.activity.DependencyRow;
 import io.millrace.formats.registry.RegistryRequest;
 import io.millrace.formats.registry.RegistryTransport;
+import io.millrace.insight.activity.DependencyRow;
 import io.millrace.metadata.config.UrlSecrets;
 import io.millrace.monitoring.metrics.export.OtlpExporter;
 import io.millrace.security.oidc.OidcClient;

@@ -13,7 +13,7 @@ import io.millrace.metadata.controller.AutomationSettings;
 import io.millrace.metadata.controller.ControllerTasks;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
 import io.millrace.metadata.controller.MoveScheduler;
-import io.millrace.metadata.ratis.RatisSettings;
+import io.millrace.quorum.ratis.RatisSettings;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,7 +1,6 @@
 package io.millrace.server.settings;
 
 import io.millrace.broker.groups.InternalTopicLog;
-import io.millrace.broker.share.ShareGroupSettings;
 import io.millrace.coordinator.group.GroupConfig;
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig;
 import io.millrace.coordinator.group.consumer.ConsumerGroupConfig.Bounded;
@@ -12,6 +11,7 @@ import io.millrace.metadata.config.keys.BrokerConfigs;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import io.millrace.metadata.config.keys.BrokerTransactionKeys;
 import io.millrace.metadata.config.keys.ConfigValues;
+import io.millrace.queues.share.ShareGroupSettings;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntSupplier;

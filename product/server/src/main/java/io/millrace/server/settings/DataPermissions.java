@@ -1,6 +1,6 @@
 package io.millrace.server.settings;
 
-import io.millrace.broker.activity.ChangeHistory;
+import io.millrace.insight.activity.ChangeHistory;
 import io.millrace.remote.read.CacheFiles;
 import io.millrace.storage.log.ReturnedLogs;
 import io.millrace.storage.log.Volume;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.metadata.BrokerRegistration;
-import io.millrace.metadata.local.CleanShutdownFile;
-import io.millrace.metadata.ratis.QuorumRecovery;
+import io.millrace.quorum.local.CleanShutdownFile;
+import io.millrace.quorum.ratis.QuorumRecovery;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

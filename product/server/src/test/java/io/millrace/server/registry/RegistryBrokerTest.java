@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
-import io.millrace.metadata.local.LocalMetadataLog;
+import io.millrace.quorum.local.LocalMetadataLog;
 import io.millrace.registry.route.RegistryRouter;
 import io.millrace.server.BrokerServer;
 import java.net.URI;

@@ -1,10 +1,10 @@
 package io.millrace.standby.director;
 
-import io.millrace.broker.restore.TakeCutOperation;
 import io.millrace.metadata.TopicImage;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.protocol.ErrorMapping;
+import io.millrace.restore.TakeCutOperation;
 import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,6 @@
 package io.millrace.standby.director;
 
 import com.google.common.collect.Maps;
-import io.millrace.broker.restore.TakeCutOperation;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CopyNote;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -17,6 +16,7 @@ import io.millrace.migration.schemas.ClusterSchemas;
 import io.millrace.migration.schemas.SchemaImport;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.restore.TakeCutOperation;
 import io.millrace.standby.director.CutRequest.Taken;
 import io.millrace.standby.operation.CopyProgress;
 import io.millrace.standby.operation.DescribePrimaryOperation.Primary;

@@ -1,6 +1,6 @@
 package io.millrace.simulation.check;
 
-import io.millrace.coordinator.share.delivery.WaitPolicy;
+import io.millrace.queues.delivery.WaitPolicy;
 import io.millrace.simulation.check.ShareChecker.Request;
 import io.millrace.simulation.check.SimulatedRecords.ReadRecord;
 import io.millrace.simulation.runtime.Timeline;

@@ -1,6 +1,6 @@
 package io.millrace.simulation.client;
 
-import io.millrace.coordinator.share.delivery.Redrive;
+import io.millrace.queues.delivery.Redrive;
 import io.millrace.simulation.check.RedriveChecker;
 import io.millrace.simulation.cluster.Broker;
 import io.millrace.simulation.cluster.WorkloadTopics;

@@ -1,10 +1,10 @@
 package io.millrace.simulation.client;
 
-import io.millrace.coordinator.share.delivery.WaitPolicy;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
+import io.millrace.queues.delivery.WaitPolicy;
 import io.millrace.simulation.check.LogChecker;
 import io.millrace.simulation.check.RecordChecker;
 import io.millrace.simulation.check.ShareChecker;

@@ -2,7 +2,6 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.coordinator.share.SharePartitionKey;
-import io.millrace.coordinator.share.delivery.Redrive;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.BrokerState;
@@ -26,6 +25,7 @@ import io.millrace.metadata.load.LoadReport.Replica;
 import io.millrace.protocol.ApiRequest;
 import io.millrace.protocol.RequestDecoder;
 import io.millrace.protocol.operation.RedriveCounts;
+import io.millrace.queues.delivery.Redrive;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.simulation.runtime.SimulatedProcess;

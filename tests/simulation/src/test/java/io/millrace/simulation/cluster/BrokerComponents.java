@@ -2,9 +2,9 @@ package io.millrace.simulation.cluster;
 
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.ChangeSubmitter;
+import io.millrace.broker.api.records.StorageLimit;
 import io.millrace.broker.api.transactions.ProducerIds;
 import io.millrace.broker.groups.InternalTopicLog;
-import io.millrace.broker.teams.StorageLimit;
 import io.millrace.broker.topics.TopicDefaults;
 import io.millrace.broker.topics.TopicDefaults.CoordinatorTopic;
 import io.millrace.broker.transactions.TransactionMarkerSender;

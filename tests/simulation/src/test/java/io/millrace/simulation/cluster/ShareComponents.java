@@ -1,10 +1,5 @@
 package io.millrace.simulation.cluster;
 
-import io.millrace.broker.share.DeadLetterCounts;
-import io.millrace.broker.share.DeadLetterSettings;
-import io.millrace.broker.share.ShareEnvironment;
-import io.millrace.broker.share.ShareGroupSettings;
-import io.millrace.broker.share.ShareStateClient;
 import io.millrace.coordinator.ShardEnvironment;
 import io.millrace.coordinator.ShardLimits;
 import io.millrace.coordinator.group.share.ShareGroupConfig.Limited;
@@ -20,6 +15,11 @@ import io.millrace.metadata.config.keys.ConfigValues;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;
+import io.millrace.queues.share.DeadLetterCounts;
+import io.millrace.queues.share.DeadLetterSettings;
+import io.millrace.queues.share.ShareEnvironment;
+import io.millrace.queues.share.ShareGroupSettings;
+import io.millrace.queues.share.ShareStateClient;
 import io.millrace.replication.Replicas;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.server.ShareGroups;

@@ -3,7 +3,6 @@ package io.millrace.broker.api.records;
 import io.millrace.broker.api.ApiHandler;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.broker.api.records.PendingProduce.Conversions;
-import io.millrace.broker.teams.StorageLimit;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;

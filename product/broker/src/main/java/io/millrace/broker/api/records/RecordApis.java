@@ -1,7 +1,6 @@
 package io.millrace.broker.api.records;
 
 import io.millrace.broker.api.ApiHandler;
-import io.millrace.broker.teams.StorageLimit;
 import io.millrace.broker.verification.TransactionVerifier;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;

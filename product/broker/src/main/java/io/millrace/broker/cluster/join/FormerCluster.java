@@ -1,8 +1,8 @@
 package io.millrace.broker.cluster.join;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.local.DurableFiles;
 import io.millrace.system.Amounts;
+import io.millrace.system.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

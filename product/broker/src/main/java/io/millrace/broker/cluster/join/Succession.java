@@ -6,7 +6,7 @@ import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.local.NodeIdentity;
+import io.millrace.quorum.local.NodeIdentity;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.List;

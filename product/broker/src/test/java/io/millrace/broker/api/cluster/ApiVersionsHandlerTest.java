@@ -7,7 +7,7 @@ import io.millrace.broker.api.BrokerFixture;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.api.records.FetchSessions;
 import io.millrace.broker.api.records.RecordApis;
-import io.millrace.broker.teams.StorageLimit;
+import io.millrace.broker.api.records.StorageLimit;
 import io.millrace.protocol.ApiRegistry.VersionRange;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;

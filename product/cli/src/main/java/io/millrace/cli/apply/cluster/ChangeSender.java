@@ -2,8 +2,7 @@ package io.millrace.cli.apply.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
-import io.millrace.broker.activity.ActivityQuery.Subject;
-import io.millrace.broker.activity.DeletedTopicRow;
+import io.millrace.api.connector.ConnectorChange;
 import io.millrace.cli.apply.plan.Change;
 import io.millrace.cli.apply.plan.ChangeRequest;
 import io.millrace.cli.apply.plan.Resources;
@@ -16,12 +15,13 @@ import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.user.PasswordRequests;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaSource;
+import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.insight.activity.DeletedTopicRow;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.schemas.RegistryUnavailableException;
-import io.millrace.protocol.connector.ConnectorChange;
 import io.millrace.protocol.operation.UserGroupsReport;
 import io.millrace.system.IoRunnable;
 import java.io.IOException;

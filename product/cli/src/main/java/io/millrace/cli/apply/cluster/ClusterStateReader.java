@@ -2,7 +2,10 @@ package io.millrace.cli.apply.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
-import io.millrace.broker.admin.DescribeLoginOperation;
+import io.millrace.admin.DescribeLoginOperation;
+import io.millrace.api.connector.ConnectorComparison;
+import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.connector.ConnectorVerdict;
 import io.millrace.cli.apply.plan.ActualState;
 import io.millrace.cli.apply.plan.ClusterTraits;
 import io.millrace.cli.apply.plan.Prefixes;
@@ -17,9 +20,6 @@ import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.protocol.connector.ConnectorComparison;
-import io.millrace.protocol.connector.ConnectorList;
-import io.millrace.protocol.connector.ConnectorVerdict;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.TeamsReport;
 import io.millrace.protocol.operation.UserGroupsReport;

@@ -2,9 +2,9 @@ package io.millrace.cli.apply.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
-import io.millrace.broker.admin.CheckPasswordsOperation;
-import io.millrace.broker.admin.CheckPasswordsOperation.Candidate;
-import io.millrace.broker.admin.CheckPasswordsOperation.Result;
+import io.millrace.admin.CheckPasswordsOperation;
+import io.millrace.admin.CheckPasswordsOperation.Candidate;
+import io.millrace.admin.CheckPasswordsOperation.Result;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.records.ClusterAdmin;

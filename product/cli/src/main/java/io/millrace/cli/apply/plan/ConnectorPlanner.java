@@ -1,7 +1,7 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.api.connector.SecretText;
 import io.millrace.cli.apply.plan.Resources.ConnectorSpec;
-import io.millrace.protocol.connector.SecretText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

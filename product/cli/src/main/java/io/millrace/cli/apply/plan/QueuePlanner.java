@@ -1,10 +1,10 @@
 package io.millrace.cli.apply.plan;
 
-import io.millrace.broker.verdict.QueueRetention;
-import io.millrace.broker.verdict.QueueRetention.TopicLimits;
 import io.millrace.cli.apply.plan.Resources.QueueSpec;
 import io.millrace.cli.apply.plan.Resources.TopicSpec;
 import io.millrace.cli.group.QueueSetup;
+import io.millrace.insight.verdict.QueueRetention;
+import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.BrokerShareGroupKeys;
 import java.util.HashMap;
 import java.util.HashSet;

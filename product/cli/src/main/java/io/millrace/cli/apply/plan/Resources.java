@@ -1,11 +1,11 @@
 package io.millrace.cli.apply.plan;
 
+import io.millrace.api.connector.SubmittedQuery;
 import io.millrace.formats.registry.SchemaSource;
 import io.millrace.formats.registry.VersionedSchema.Attachment;
 import io.millrace.formats.schema.SchemaReference;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.team.TeamLimits;
-import io.millrace.protocol.connector.SubmittedQuery;
 import io.millrace.registry.state.CompatibilityLevel;
 import java.util.HashMap;
 import java.util.HashSet;

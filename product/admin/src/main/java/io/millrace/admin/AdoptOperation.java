@@ -1,0 +1,122 @@
+package io.millrace.admin;
+
+import io.millrace.broker.api.Await;
+import io.millrace.broker.operation.Operation;
+import io.millrace.broker.operation.OperationContext;
+import io.millrace.broker.operation.Permission;
+import io.millrace.broker.topics.TopicDefaults;
+import io.millrace.insight.activity.ActivityQuery;
+import io.millrace.insight.activity.ActivityReport;
+import io.millrace.insight.activity.ReportOperation;
+import io.millrace.insight.activity.UnknownLogRow;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.InternalTopics;
+import io.millrace.metadata.MetadataCommand.AdoptTopic;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.protocol.operation.OperationClient;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.protocol.operation.OperationType.Empty;
+import io.millrace.replication.Replicas;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.ApiException;
+import org.apache.kafka.common.errors.InvalidRequestException;
+import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.ResourceNotFoundException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Makes the unknown logs of all brokers a topic again. */
+public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
+        implements Operation<AdoptOperation.Request, Empty> {
+    public static final OperationType<Request, Empty> TYPE =
+            OperationType.json("AdoptTopic", Request.class, Empty.class);
+
+    private static final Logger LOG = LoggerFactory.getLogger(AdoptOperation.class);
+
+    /**
+     * See {@link AdoptionPlan#command}.
+     *
+     * @param force whether to go on without brokers that do not answer
+     */
+    public record Request(String topicId, String newName, int partitions, boolean force) {}
+
+    @Override
+    public OperationType<Request, Empty> type() {
+        return TYPE;
+    }
+
+    @Override
+    public Permission permission() {
+        return Permission.onCluster(AclOperation.ALTER);
+    }
+
+    @Override
+    public List<String> audited(Request request) {
+        return List.of("topic id " + request.topicId());
+    }
+
+    @Override
+    public CompletableFuture<Empty> run(OperationContext context, Request request) throws IOException {
+        if (request.partitions() < 0) {
+            throw new InvalidRequestException("The number of partitions cannot be " + request.partitions() + '.');
+        }
+        String topicId = FreeTopicOperation.parseId(request.topicId()).toString();
+        ActivityReport<UnknownLogRow> report =
+                ReportOperation.read(context, ActivityQuery.Subject.UNKNOWN, topicId, UnknownLogRow.class);
+        if (report.truncated()) {
+            throw new PolicyViolationException(
+                    "The topic has more logs than a report can list, so it cannot be adopted.");
+        }
+        if (!request.force() && !report.missingBrokers().isEmpty()) {
+            throw new PolicyViolationException(
+                    "The brokers " + report.missingBrokers()
+                            + " do not answer, and may have more records of the topic. Start them and try again, or add --force.");
+        }
+        if (report.rows().isEmpty()) {
+            throw notFound(topicId);
+        }
+        AdoptTopic command = new AdoptionPlan(Await.response(metadata.latest()), defaults)
+                .command(report.rows(), request.newName(), request.partitions());
+        return context.submit(command)
+                .thenApply(_ -> context.changed("topic", command.topic().name(), "adopted"));
+    }
+
+    /**
+     * Adopts the internal topics of a single broker. To be called before it serves clients, because their first requests would create
+     * empty ones of the same names. In alphabetical order, the offsets topic exists before a transaction can send it a marker.
+     */
+    public static void adoptInternalTopics(OperationClient broker, ClusterImage image, Replicas replicas) {
+        if (replicas.unknownLogs().count() == 0 || image.brokers().size() > 1) {
+            return;
+        }
+        Map<String, Set<String>> idsByName =
+                ReportOperation.read(broker, ActivityQuery.Subject.UNKNOWN, "", UnknownLogRow.class).rows().stream()
+                        .filter(row -> InternalTopics.isReserved(row.topic())
+                                && image.topic(row.topic()).isEmpty())
+                        .collect(Collectors.groupingBy(
+                                UnknownLogRow::topic,
+                                TreeMap::new,
+                                Collectors.mapping(UnknownLogRow::topicId, Collectors.toSet())));
+        idsByName.values().removeIf(ids -> ids.size() > 1);
+        idsByName.forEach((topic, ids) -> {
+            try {
+                broker.call(TYPE, new Request(ids.iterator().next(), "", 0, false));
+                LOG.info("Adopted the unknown logs of {}", topic);
+            } catch (ApiException e) {
+                LOG.warn("Cannot adopt the unknown logs of {}: {}", topic, e.getMessage());
+            }
+        });
+    }
+
+    static ApiException notFound(String topicId) {
+        return new ResourceNotFoundException(
+                "No unknown log has the topic id " + topicId + ". See 'millrace topic unknown'.");
+    }
+}

@@ -1,8 +1,0 @@
-/**
- * The broker's part of Kafka Connect: it reads the reports of workers, and passes changes on to them. Both travel through topics, so a broker
- * calls no worker and loads none of its code.
- */
-@NullMarked
-package io.millrace.broker.connector;
-
-import org.jspecify.annotations.NullMarked;

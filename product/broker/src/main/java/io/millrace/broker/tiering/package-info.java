@@ -1,5 +1,0 @@
-/** Reports on tiered storage, for the commands, the console and the metrics. */
-@NullMarked
-package io.millrace.broker.tiering;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,9 +1,0 @@
-package io.millrace.coordinator.share.delivery;
-
-/**
- * Records that a member has locked.
- *
- * @param lastOffset included
- * @param deliveryCount 1 for the first delivery
- */
-public record AcquiredRange(long firstOffset, long lastOffset, int deliveryCount) {}

@@ -1,4 +1,0 @@
-@NullMarked
-package io.millrace.coordinator.share.delivery;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,62 @@
+package io.millrace.insight.lag;
+
+import io.millrace.insight.lag.BatchProbe.Batch;
+import io.millrace.insight.lag.BatchProbe.Missing;
+
+/**
+ * The state of the search for the first record that a group has not read in a partition. Consumers need not commit past transaction markers
+ * and aborted records, so the search skips them.
+ *
+ * @param offset the lag counts from here
+ * @param writtenMs timestamp of the batch at that offset; negative while it is unknown
+ */
+record UnreadSearch(long offset, long writtenMs, Step step) {
+    enum Step {
+        READ_COMMITTED,
+        /** The offset is not below the last stable offset. */
+        READ_UNCOMMITTED,
+        DOWNLOAD,
+        /** The read has failed, or the batch may still be aborted. */
+        RETRY_LATER,
+        FOUND
+    }
+
+    static UnreadSearch from(long offset) {
+        return new UnreadSearch(offset, ConsumerLag.UNKNOWN, Step.READ_COMMITTED);
+    }
+
+    /**
+     * Continues in a later computation.
+     *
+     * @param checksAgain reads a found batch again, because compaction may have removed its records
+     */
+    UnreadSearch resumed(boolean checksAgain) {
+        if (step != Step.FOUND) {
+            return from(offset);
+        }
+        return checksAgain ? next(Step.READ_COMMITTED) : this;
+    }
+
+    UnreadSearch after(BatchProbe probe) {
+        return switch (probe) {
+            case Batch batch when batch.isSkipped() -> from(Math.max(offset, batch.lastOffset()) + 1);
+            case Batch batch ->
+                new UnreadSearch(
+                        Math.max(offset, batch.baseOffset()),
+                        batch.writtenMs(),
+                        step == Step.READ_UNCOMMITTED && batch.isTransactional() ? Step.RETRY_LATER : Step.FOUND);
+            case Missing.NO_BATCH -> next(step == Step.READ_COMMITTED ? Step.READ_UNCOMMITTED : Step.RETRY_LATER);
+            case Missing.REMOTE -> {
+                if (writtenMs >= 0) {
+                    yield next(Step.FOUND); // remote batches do not change
+                }
+                yield next(step == Step.DOWNLOAD ? Step.RETRY_LATER : Step.DOWNLOAD);
+            }
+            case Missing.FAILED -> next(Step.RETRY_LATER);
+        };
+    }
+
+    private UnreadSearch next(Step next) {
+        return new UnreadSearch(offset, writtenMs, next);
+    }
+}

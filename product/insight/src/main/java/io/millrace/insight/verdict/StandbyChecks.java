@@ -1,0 +1,50 @@
+package io.millrace.insight.verdict;
+
+import io.millrace.protocol.standby.StandbyStatus;
+import io.millrace.system.Amounts;
+import java.util.List;
+
+/** Checks that a standby follows its primary. */
+final class StandbyChecks {
+    private static final int FINDINGS_MAX = 10;
+    private static final long LAG_MS_MAX = 60_000;
+    private static final String ACTION = "See 'millrace standby status'.";
+
+    private StandbyChecks() {}
+
+    static String check(Diagnosis diagnosis, StandbyStatus status) {
+        if (status.state().equals(StandbyStatus.NONE)) {
+            return "";
+        }
+        String standby = "The standby of " + status.primaryAddress();
+        if (!status.problem().isEmpty()) {
+            diagnosis.error(standby + " has stopped. " + status.problem(), ACTION);
+        } else if (status.lagMs() == StandbyStatus.UNKNOWN) {
+            diagnosis.warning(standby + " has no complete copy yet.", ACTION);
+        } else if (status.lagMs() > LAG_MS_MAX) {
+            diagnosis.warning(standby + " is " + Amounts.duration(status.lagMs()) + " behind.", ACTION);
+        }
+        List<StandbyStatus.Topic> stopped = status.stoppedTopics();
+        stopped.stream()
+                .limit(FINDINGS_MAX)
+                .forEach(topic -> diagnosis.error("Topic " + topic.name() + " is not copied.", topic.problem()));
+        diagnosis.addForAny(
+                Diagnosis.Level.ERROR,
+                "Further topics that are not copied",
+                stopped.stream().skip(FINDINGS_MAX).map(StandbyStatus.Topic::name),
+                ACTION);
+        diagnosis.addForAny(
+                Diagnosis.Level.WARNING,
+                "The primary has deleted topics that this standby still keeps",
+                status.topics().stream()
+                        .filter(topic -> topic.state().equals(StandbyStatus.DELETED))
+                        .map(StandbyStatus.Topic::name),
+                "If that was a mistake, run 'millrace topic undelete' there.");
+        diagnosis.addForAny(
+                Diagnosis.Level.WARNING,
+                "Groups that do not get the primary's offsets",
+                status.groupsBehind().stream(),
+                "Stop their members in this cluster, or give those another group.");
+        return standby + " is up to date.";
+    }
+}

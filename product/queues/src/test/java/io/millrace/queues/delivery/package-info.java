@@ -1,0 +1,4 @@
+@NullMarked
+package io.millrace.queues.delivery;
+
+import org.jspecify.annotations.NullMarked;

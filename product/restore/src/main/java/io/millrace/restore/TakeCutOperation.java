@@ -1,0 +1,127 @@
+package io.millrace.restore;
+
+import io.millrace.broker.operation.Operation;
+import io.millrace.broker.operation.OperationContext;
+import io.millrace.broker.operation.Permission;
+import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.InternalTopics;
+import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.TopicImage;
+import io.millrace.protocol.BrokerRequests;
+import io.millrace.protocol.OperationTransport;
+import io.millrace.protocol.operation.OperationType;
+import io.millrace.remote.restore.SavedGroup;
+import io.millrace.remote.restore.SavedPartition;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicIdPartition;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.errors.OperationNotAttemptedException;
+
+/**
+ * Reads the ends of partitions and the offsets of groups while no transaction commits, as a restore point does. Each transaction is then
+ * committed in all of its partitions before these ends, or in none. A standby that has reached them can take over.
+ */
+public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperation local, BrokerRequests brokers)
+        implements Operation<TakeCutOperation.Request, TakeCutOperation.Cut> {
+    public static final OperationType<Request, Cut> TYPE = OperationType.json("TakeCut", Request.class, Cut.class);
+
+    private static final long METADATA_MS_MAX = 5_000;
+
+    /** @param topicIds unknown ones are left out */
+    public record Request(List<String> topicIds) {}
+
+    /** @param ends the high watermarks, by topic and partition */
+    public record Cut(Map<String, List<Long>> ends, List<Group> groups) {}
+
+    public record Group(String name, boolean isShareGroup, List<Position> positions) {}
+
+    public record Position(TopicPartition partition, long offset, String metadata) {}
+
+    @Override
+    public OperationType<Request, Cut> type() {
+        return TYPE;
+    }
+
+    /** It delays commits, and shows all groups. */
+    @Override
+    public Permission permission() {
+        return Permission.onCluster(AclOperation.ALTER);
+    }
+
+    @Override
+    public List<String> audited(Request request) {
+        return List.of();
+    }
+
+    @Override
+    public CompletableFuture<Cut> run(OperationContext context, Request request) {
+        Set<String> ids = Set.copyOf(request.topicIds());
+        Predicate<TopicImage> covered = topic -> ids.contains(topic.id().toString()) && !InternalTopics.contains(topic);
+        Map<TopicIdPartition, PartitionImage> partitions = PointCoverage.partitions(latest(), covered);
+        var steps = new PointSteps(this::send, ThreadLocalRandom.current().nextLong(), partitions, false);
+        try {
+            steps.cut(
+                    partitions.keySet().stream()
+                            .filter(id -> !PointCoverage.isShard(id))
+                            .collect(Collectors.toMap(id -> id, SavedPartition::empty)),
+                    Set.of());
+            PointReport report = steps.upload();
+            steps.checkLeaders(PointCoverage.partitions(latest(), covered));
+            return CompletableFuture.completedFuture(cut(report));
+        } catch (KafkaException e) {
+            throw new OperationNotAttemptedException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private ClusterImage latest() {
+        return Deadline.in(METADATA_MS_MAX).await(metadata.latest());
+    }
+
+    private CompletableFuture<PointReport> send(int receiverId, PointRequest request) {
+        if (receiverId == brokerId) {
+            return local.handle(request);
+        }
+        OperationTransport receiver =
+                (key, version, message, response) -> brokers.send(receiverId, key, version, message, response);
+        return receiver.find(CutStepOperation.TYPE, request).thenApply(Optional::orElseThrow);
+    }
+
+    private static Cut cut(PointReport report) {
+        Map<TopicIdPartition, Long> ends =
+                report.partitions().stream().collect(Collectors.toMap(SavedPartition::id, SavedPartition::endOffset));
+        Map<String, List<Long>> byTopic = report.partitions().stream()
+                .sorted(Comparator.comparingInt(saved -> saved.id().partition()))
+                .collect(Collectors.groupingBy(
+                        saved -> saved.id().topic(),
+                        Collectors.mapping(SavedPartition::endOffset, Collectors.toList())));
+        return new Cut(
+                byTopic,
+                report.groups().stream()
+                        .map(group -> group(group.within(ends)))
+                        .filter(group -> !group.positions().isEmpty())
+                        .toList());
+    }
+
+    private static Group group(SavedGroup saved) {
+        return new Group(
+                saved.id(),
+                saved.share(),
+                saved.offsets().entrySet().stream()
+                        .map(each -> new Position(
+                                each.getKey().topicPartition(),
+                                each.getValue().offset(),
+                                each.getValue().metadata()))
+                        .toList());
+    }
+}

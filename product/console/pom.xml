@@ -52,19 +52,11 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-admin</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
       <artifactId>millrace-api</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
       <artifactId>millrace-insight</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.millrace</groupId>
-      <artifactId>millrace-queues</artifactId>
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>

@@ -48,7 +48,7 @@
     </dependency>
     <dependency>
       <groupId>io.millrace</groupId>
-      <artifactId>millrace-restore</artifactId>
+      <artifactId>millrace-api</artifactId>
     </dependency>
     <dependency>
       <groupId>com.google.guava</groupId>

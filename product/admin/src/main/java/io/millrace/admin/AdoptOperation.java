@@ -1,14 +1,16 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.AdoptCall;
+import io.millrace.api.admin.AdoptCall.Request;
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ReportCall;
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.broker.api.Await;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.topics.TopicDefaults;
-import io.millrace.insight.activity.ActivityQuery;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ReportOperation;
-import io.millrace.insight.activity.UnknownLogRow;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
@@ -33,23 +35,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Makes the unknown logs of all brokers a topic again. */
-public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
-        implements Operation<AdoptOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("AdoptTopic", Request.class, Empty.class);
-
+public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults) implements Operation<Request, Empty> {
     private static final Logger LOG = LoggerFactory.getLogger(AdoptOperation.class);
-
-    /**
-     * See {@link AdoptionPlan#command}.
-     *
-     * @param force whether to go on without brokers that do not answer
-     */
-    public record Request(String topicId, String newName, int partitions, boolean force) {}
 
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return AdoptCall.TYPE;
     }
 
     @Override
@@ -69,7 +60,7 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
         }
         String topicId = FreeTopicOperation.parseId(request.topicId()).toString();
         ActivityReport<UnknownLogRow> report =
-                ReportOperation.read(context, ActivityQuery.Subject.UNKNOWN, topicId, UnknownLogRow.class);
+                ReportCall.read(context, ActivityQuery.Subject.UNKNOWN, topicId, UnknownLogRow.class);
         if (report.truncated()) {
             throw new PolicyViolationException(
                     "The topic has more logs than a report can list, so it cannot be adopted.");
@@ -97,7 +88,7 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
             return;
         }
         Map<String, Set<String>> idsByName =
-                ReportOperation.read(broker, ActivityQuery.Subject.UNKNOWN, "", UnknownLogRow.class).rows().stream()
+                ReportCall.read(broker, ActivityQuery.Subject.UNKNOWN, "", UnknownLogRow.class).rows().stream()
                         .filter(row -> InternalTopics.isReserved(row.topic())
                                 && image.topic(row.topic()).isEmpty())
                         .collect(Collectors.groupingBy(
@@ -107,7 +98,7 @@ public record AdoptOperation(MetadataLog metadata, TopicDefaults defaults)
         idsByName.values().removeIf(ids -> ids.size() > 1);
         idsByName.forEach((topic, ids) -> {
             try {
-                broker.call(TYPE, new Request(ids.iterator().next(), "", 0, false));
+                broker.call(AdoptCall.TYPE, new Request(ids.iterator().next(), "", 0, false));
                 LOG.info("Adopted the unknown logs of {}", topic);
             } catch (ApiException e) {
                 LOG.warn("Cannot adopt the unknown logs of {}: {}", topic, e.getMessage());

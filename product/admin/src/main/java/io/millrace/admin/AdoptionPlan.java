@@ -1,8 +1,8 @@
 package io.millrace.admin;
 
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.broker.api.topics.PartitionLimits;
 import io.millrace.broker.topics.TopicDefaults;
-import io.millrace.insight.activity.UnknownLogRow;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;

@@ -1,5 +1,8 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.CancelMovesCall;
+import io.millrace.api.admin.CancelMovesCall.Request;
+import io.millrace.api.admin.DescribeMovesCall;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -16,16 +19,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** Stops a drain or a rebalance. The response is its result, or {@link Progress#NONE} if it was not running. */
-public record CancelMovesOperation(MetadataLog metadata) implements Operation<CancelMovesOperation.Request, Progress> {
-    public static final OperationType<Request, Progress> TYPE =
-            OperationType.json("CancelMoves", Request.class, Progress.class);
-
-    /** @param broker as in {@link MovePlan} */
-    public record Request(int broker) {}
-
+public record CancelMovesOperation(MetadataLog metadata) implements Operation<Request, Progress> {
     @Override
     public OperationType<Request, Progress> type() {
-        return TYPE;
+        return CancelMovesCall.TYPE;
     }
 
     @Override
@@ -45,7 +42,7 @@ public record CancelMovesOperation(MetadataLog metadata) implements Operation<Ca
         return stored == null || !stored.isRunning()
                 ? CompletableFuture.completedFuture(Progress.NONE)
                 : context.submit(new EndMoves(stored.id(), true))
-                        .thenApply(_ -> DescribeMovesOperation.Plans.of(metadata.image())
-                                .progress(request.broker()));
+                        .thenApply(_ ->
+                                DescribeMovesCall.Plans.of(metadata.image()).progress(request.broker()));
     }
 }

@@ -1,5 +1,10 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.CheckPasswordsCall;
+import io.millrace.api.admin.CheckPasswordsCall.Candidate;
+import io.millrace.api.admin.CheckPasswordsCall.Request;
+import io.millrace.api.admin.CheckPasswordsCall.Response;
+import io.millrace.api.admin.CheckPasswordsCall.Result;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -14,7 +19,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
@@ -22,27 +26,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
  * Compares passwords without receiving them. A client calls it once for the salts, and then with the stored keys that it has computed.
  * That allows guessing, so it needs the permission with which the client could set these passwords.
  */
-public record CheckPasswordsOperation(MetadataLog metadata)
-        implements Operation<CheckPasswordsOperation.Request, CheckPasswordsOperation.Response> {
-    public static final OperationType<Request, Response> TYPE =
-            OperationType.json("CheckPasswords", Request.class, Response.class);
-
-    public static final int CANDIDATES_MAX = 200;
-
-    /** @param storedKey in Base64, or empty to ask for the salt */
-    public record Candidate(String user, ScramMechanism mechanism, String storedKey) {}
-
-    public record Request(List<Candidate> candidates) {}
-
-    /** @param salt in Base64 */
-    public record Result(String user, ScramMechanism mechanism, String salt, int iterations, boolean matches) {}
-
-    /** @param results for those candidates whose user has a credential for the mechanism */
-    public record Response(List<Result> results) {}
-
+public record CheckPasswordsOperation(MetadataLog metadata) implements Operation<Request, CheckPasswordsCall.Response> {
     @Override
     public OperationType<Request, Response> type() {
-        return TYPE;
+        return CheckPasswordsCall.TYPE;
     }
 
     @Override
@@ -57,9 +44,9 @@ public record CheckPasswordsOperation(MetadataLog metadata)
 
     @Override
     public CompletableFuture<Response> run(OperationContext context, Request request) {
-        if (request.candidates().size() > CANDIDATES_MAX) {
-            throw new InvalidRequestException("A request can compare " + CANDIDATES_MAX + " passwords, not "
-                    + request.candidates().size() + ". Send several requests.");
+        if (request.candidates().size() > CheckPasswordsCall.CANDIDATES_MAX) {
+            throw new InvalidRequestException("A request can compare " + CheckPasswordsCall.CANDIDATES_MAX
+                    + " passwords, not " + request.candidates().size() + ". Send several requests.");
         }
         ClusterImage image = CommandResults.latestImage(metadata).join();
         return CompletableFuture.completedFuture(new Response(request.candidates().stream()

@@ -1,5 +1,7 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.DescribeLoginCall;
+import io.millrace.api.admin.DescribeLoginCall.Login;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -15,22 +17,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /** Tells a client its own name, groups and address. It needs no permission, because it reveals nothing about others. */
-public record DescribeLoginOperation(MetadataLog metadata) implements Operation<Empty, DescribeLoginOperation.Login> {
-    public static final OperationType<Empty, Login> TYPE =
-            OperationType.json("DescribeLogin", Empty.class, Login.class);
-
-    /**
-     * @param principal as ACLs name it
-     * @param name for people; empty if the token has none, or there is no token
-     * @param groups those of the token, and those that the cluster stores
-     * @param isUnrestricted whether ACLs do not apply to the user
-     * @param host the client's address, as ACLs name it
-     */
-    public record Login(String principal, String name, List<String> groups, boolean isUnrestricted, String host) {}
-
+public record DescribeLoginOperation(MetadataLog metadata) implements Operation<Empty, DescribeLoginCall.Login> {
     @Override
     public OperationType<Empty, Login> type() {
-        return TYPE;
+        return DescribeLoginCall.TYPE;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.DiscardCall;
+import io.millrace.api.admin.DiscardCall.Request;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -17,16 +19,10 @@ import org.apache.kafka.common.protocol.Errors;
  *
  * @param deletionEnabled {@code delete.topic.enable}
  */
-public record DiscardOperation(Replicas replicas, boolean deletionEnabled)
-        implements Operation<DiscardOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("DiscardUnknownLogs", Request.class, Empty.class);
-
-    public record Request(int broker, String topicId) {}
-
+public record DiscardOperation(Replicas replicas, boolean deletionEnabled) implements Operation<Request, Empty> {
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return DiscardCall.TYPE;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.FreeTopicCall;
+import io.millrace.api.admin.FreeTopicCall.Request;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -25,16 +27,10 @@ import org.apache.kafka.common.resource.ResourceType;
  *
  * @param deletionEnabled {@code delete.topic.enable}
  */
-public record FreeTopicOperation(MetadataLog metadata, boolean deletionEnabled)
-        implements Operation<FreeTopicOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("FreeDeletedTopic", Request.class, Empty.class);
-
-    public record Request(String topicId) {}
-
+public record FreeTopicOperation(MetadataLog metadata, boolean deletionEnabled) implements Operation<Request, Empty> {
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return FreeTopicCall.TYPE;
     }
 
     @Override

@@ -1,5 +1,9 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.GiveUpCall;
+import io.millrace.api.admin.GiveUpCall.Offsets;
+import io.millrace.api.admin.GiveUpCall.Request;
+import io.millrace.api.admin.GiveUpCall.Result;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -11,7 +15,6 @@ import io.millrace.replication.repair.LossConsent;
 import io.millrace.storage.LogRepairs;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ResourceNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
@@ -20,35 +23,10 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
  * Gives up damaged offsets of one replica. It fails with RESOURCE_NOT_FOUND if no damaged range lies within the offsets, for example
  * because a last attempt has repaired them.
  */
-public record GiveUpOperation(Replication replication)
-        implements Operation<GiveUpOperation.Request, GiveUpOperation.Result> {
-    public static final OperationType<Request, Result> TYPE =
-            OperationType.json("GiveUpOffsets", Request.class, Result.class);
-
-    /** The last two fields are those of a {@link LossConsent}. */
-    public record Request(
-            int broker,
-            String topic,
-            int partition,
-            long firstOffset,
-            long lastOffset,
-            boolean force,
-            boolean abortTransactions) {
-        LogRepairs.Offsets offsets() {
-            return new LogRepairs.Offsets(firstOffset, lastOffset);
-        }
-
-        TopicPartition id() {
-            return new TopicPartition(topic, partition);
-        }
-    }
-
-    /** The parts of a {@link LogRepairs.Loss}. Brokers before 1.2 name neither. */
-    public record Result(List<LogRepairs.Offsets> ranges, List<LogRepairs.Offsets> aborted) {}
-
+public record GiveUpOperation(Replication replication) implements Operation<Request, GiveUpCall.Result> {
     @Override
     public OperationType<Request, Result> type() {
-        return TYPE;
+        return GiveUpCall.TYPE;
     }
 
     @Override
@@ -80,7 +58,10 @@ public record GiveUpOperation(Replication replication)
         }
         return replication
                 .repairs()
-                .giveUp(replica, request.offsets(), new LossConsent(request.force(), request.abortTransactions()))
+                .giveUp(
+                        replica,
+                        new LogRepairs.Offsets(request.firstOffset(), request.lastOffset()),
+                        new LossConsent(request.force(), request.abortTransactions()))
                 .thenApply(loss -> {
                     List<LogRepairs.Offsets> ranges = loss.replaced();
                     if (ranges.isEmpty()) {
@@ -93,7 +74,13 @@ public record GiveUpOperation(Replication replication)
                             request.topic(),
                             "partition " + request.partition() + ": damaged offsets " + range + " given up on broker "
                                     + request.broker() + ": " + reason));
-                    return new Result(ranges, loss.aborted());
+                    return new Result(reported(ranges), reported(loss.aborted()));
                 });
+    }
+
+    private static List<Offsets> reported(List<LogRepairs.Offsets> ranges) {
+        return ranges.stream()
+                .map(range -> new Offsets(range.first(), range.last()))
+                .toList();
     }
 }

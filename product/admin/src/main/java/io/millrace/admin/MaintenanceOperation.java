@@ -1,5 +1,7 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.MaintenanceCall;
+import io.millrace.api.admin.MaintenanceCall.Request;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -12,15 +14,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** Starts or ends the maintenance of a broker, which may be down. */
-public record MaintenanceOperation(MetadataLog metadata) implements Operation<MaintenanceOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("SetMaintenance", Request.class, Empty.class);
-
-    public record Request(int broker, boolean start) {}
-
+public record MaintenanceOperation(MetadataLog metadata) implements Operation<Request, Empty> {
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return MaintenanceCall.TYPE;
     }
 
     @Override

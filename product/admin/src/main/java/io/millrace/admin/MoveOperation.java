@@ -1,6 +1,7 @@
 package io.millrace.admin;
 
-import io.millrace.admin.DescribeMovesOperation.Plans;
+import io.millrace.api.admin.DescribeMovesCall.Plans;
+import io.millrace.api.admin.MoveCall;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.operation.Operation;
@@ -13,7 +14,6 @@ import io.millrace.metadata.MetadataCommand.RequestMoves;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.move.MovePlan;
-import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationType;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -25,24 +25,9 @@ import org.apache.kafka.common.acl.AclOperation;
  * @param appends whether the request is a further part of a plan
  */
 public record MoveOperation(MetadataLog metadata, boolean appends) implements Operation<MovePlan, Plans> {
-    private static final OperationType<MovePlan, Plans> TYPE =
-            OperationType.json("RequestMoves", MovePlan.class, Plans.class);
-    private static final OperationType<MovePlan, Plans> APPEND =
-            OperationType.json("AppendMoves", MovePlan.class, Plans.class);
-
-    /** Sends a plan of any length. */
-    public static Plans send(OperationClient client, MovePlan plan) {
-        List<MovePlan> parts = plan.parts();
-        Plans latest = client.call(TYPE, parts.getFirst());
-        for (MovePlan part : parts.subList(1, parts.size())) {
-            latest = client.call(APPEND, part);
-        }
-        return latest;
-    }
-
     @Override
     public OperationType<MovePlan, Plans> type() {
-        return appends ? APPEND : TYPE;
+        return appends ? MoveCall.APPEND : MoveCall.TYPE;
     }
 
     @Override

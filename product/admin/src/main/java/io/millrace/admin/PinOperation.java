@@ -1,5 +1,7 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.PinCall;
+import io.millrace.api.admin.PinCall.Request;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -15,14 +17,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Keeps automatic balancing from moving the present partitions of a topic, or allows it again. */
-public record PinOperation(MetadataLog metadata) implements Operation<PinOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE = OperationType.json("PinTopic", Request.class, Empty.class);
-
-    public record Request(String topic, boolean pinned) {}
-
+public record PinOperation(MetadataLog metadata) implements Operation<Request, Empty> {
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return PinCall.TYPE;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.millrace.admin;
 
+import io.millrace.api.admin.UndeleteCall;
+import io.millrace.api.admin.UndeleteCall.Request;
 import io.millrace.broker.api.topics.PartitionLimits;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -38,19 +40,10 @@ import org.apache.kafka.common.protocol.Errors;
  * @param jobs knows whether queues read the topic
  */
 public record UndeleteOperation(MetadataLog metadata, TeamRanges ranges, RetentionHold jobs)
-        implements Operation<UndeleteOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("UndeleteTopic", Request.class, Empty.class);
-
-    /**
-     * @param name the name that the topic gets
-     * @param retentionMs its new {@code retention.ms}, which must not be shorter
-     */
-    public record Request(String topicId, String name, Optional<Long> retentionMs) {}
-
+        implements Operation<Request, Empty> {
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return UndeleteCall.TYPE;
     }
 
     @Override

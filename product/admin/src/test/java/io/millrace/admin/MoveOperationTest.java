@@ -2,6 +2,7 @@ package io.millrace.admin;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.admin.MoveCall;
 import io.millrace.broker.api.TestCluster;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.metadata.move.MovePlan;
@@ -29,7 +30,7 @@ class MoveOperationTest {
                     .mapToObj(index -> new MovePlan.Step("t", index, List.of(0), List.of(1), 0))
                     .toList();
 
-            var plans = MoveOperation.send(dispatcher.asBroker(), new MovePlan(0, 1, 1, steps));
+            var plans = MoveCall.send(dispatcher.asBroker(), new MovePlan(0, 1, 1, steps));
 
             assertThat(plans.progress(0).remaining()).isEqualTo(MOVES);
         }

@@ -7,9 +7,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
-import io.millrace.admin.DescribeLoginOperation;
-import io.millrace.admin.DiscardOperation;
-import io.millrace.admin.PinOperation;
+import io.millrace.api.admin.DescribeLoginCall;
+import io.millrace.api.admin.DiscardCall;
+import io.millrace.api.admin.PinCall;
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -186,9 +186,9 @@ class OperationTableTest {
                                 .decode(reply.bodyOrThrow())
                                 .status())
                         .isEqualTo(403);
-            } else if (name.equals(DescribeLoginOperation.TYPE.name())) {
-                assertThat(DescribeLoginOperation.TYPE.response().decode(reply.bodyOrThrow()))
-                        .isEqualTo(new DescribeLoginOperation.Login("User:ann", "", List.of(), false, "127.0.0.1"));
+            } else if (name.equals(DescribeLoginCall.TYPE.name())) {
+                assertThat(DescribeLoginCall.TYPE.response().decode(reply.bodyOrThrow()))
+                        .isEqualTo(new DescribeLoginCall.Login("User:ann", "", List.of(), false, "127.0.0.1"));
             } else {
                 assertThatThrownBy(reply::bodyOrThrow, name).as(name).isInstanceOf(AuthorizationException.class);
             }
@@ -277,8 +277,8 @@ class OperationTableTest {
 
     @Test
     void auditsAPinAndItsReleaseDifferently() {
-        administrator.call(PinOperation.TYPE, new PinOperation.Request("t", true));
-        administrator.call(PinOperation.TYPE, new PinOperation.Request("t", false));
+        administrator.call(PinCall.TYPE, new PinCall.Request("t", true));
+        administrator.call(PinCall.TYPE, new PinCall.Request("t", false));
 
         assertThat(String.join("\n", LINES))
                 .contains("'PinTopic','resource':'topic t'", "'PinTopic','resource':'release of topic t'");
@@ -310,10 +310,10 @@ class OperationTableTest {
                 new ClientAccess(Authorizer.notEnforced(), new KafkaPrincipal("User", "bob"), "127.0.0.1"),
                 false,
                 _ -> true);
-        var request = new DiscardOperation.Request(0, Uuid.randomUuid().toString());
+        var request = new DiscardCall.Request(0, Uuid.randomUuid().toString());
 
-        assertThatThrownBy(() -> bob.call(DiscardOperation.TYPE, request)).hasMessageContaining("No unknown log");
-        assertThat(bob.exchange(DiscardOperation.TYPE.call(request, true)))
+        assertThatThrownBy(() -> bob.call(DiscardCall.TYPE, request)).hasMessageContaining("No unknown log");
+        assertThat(bob.exchange(DiscardCall.TYPE.call(request, true)))
                 .map(OperationReply::error)
                 .contains(Errors.BROKER_NOT_AVAILABLE);
         assertThat(forwarded).containsExactly("User:bob to 0");

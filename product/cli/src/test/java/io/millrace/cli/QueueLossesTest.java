@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.millrace.api.queues.ListDeadLettersCall;
+import io.millrace.api.queues.ListDeadLettersCall.Letter;
+import io.millrace.api.queues.RedriveCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.queues.delivery.Redrive.Letter;
-import io.millrace.queues.requests.ListDeadLettersOperation;
-import io.millrace.queues.requests.RedriveOperation;
 import io.millrace.server.BrokerServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -514,15 +514,13 @@ class QueueLossesTest {
         try (ClusterAdmin worker = login("worker");
                 ClusterAdmin limited = login("limited")) {
             var page = worker.call(
-                    ListDeadLettersOperation.TYPE,
-                    new ListDeadLettersOperation.Request("real", 0, 0, 9, Optional.empty()));
-            var invented = new RedriveOperation.Request(
+                    ListDeadLettersCall.TYPE, new ListDeadLettersCall.Request("real", 0, 0, 9, Optional.empty()));
+            var invented = new RedriveCall.Request(
                     "real", page.bySource().getFirst().source(), page.topicId(), 0, List.of(new Letter(1, 7)), false);
 
-            assertThatThrownBy(() -> limited.call(RedriveOperation.TYPE, invented))
+            assertThatThrownBy(() -> limited.call(RedriveCall.TYPE, invented))
                     .isInstanceOf(TopicAuthorizationException.class);
-            assertThatThrownBy(() -> worker.call(RedriveOperation.TYPE, invented))
-                    .hasMessageContaining("does not have");
+            assertThatThrownBy(() -> worker.call(RedriveCall.TYPE, invented)).hasMessageContaining("does not have");
         }
         assertThat(commands.run("queue redrive real")).contains("Gave 1 record");
     }

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.millrace.broker.admin.GiveUpOperation;
+import io.millrace.api.admin.GiveUpCall;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.BrokerServer;
@@ -241,8 +241,8 @@ class VerifyCommandTest {
 
             eventually(() -> assertThat(InProcessCommands.of(guarded).run(ExitCode.FAILED, "cluster verify"))
                     .containsIgnoringCase("alter"));
-            var giveUp = new GiveUpOperation.Request(0, "t", 0, 1, 1, true, false);
-            assertThatThrownBy(() -> admin.call(GiveUpOperation.TYPE, giveUp))
+            var giveUp = new GiveUpCall.Request(0, "t", 0, 1, 1, true, false);
+            assertThatThrownBy(() -> admin.call(GiveUpCall.TYPE, giveUp))
                     .hasMessageContaining("needs the operation ALTER on");
         }
     }

@@ -1,6 +1,10 @@
 package io.millrace.console;
 
 import io.millrace.api.connector.ConnectorChange;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.ChangeRow;
+import io.millrace.api.report.ActivityRows.ClientRow;
+import io.millrace.api.report.ActivityRows.WriterRow;
 import io.millrace.console.access.AclsPage;
 import io.millrace.console.access.QuotasPage;
 import io.millrace.console.access.SessionPage;
@@ -23,10 +27,6 @@ import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.ChangeRow;
-import io.millrace.insight.activity.ActivityRows.ClientRow;
-import io.millrace.insight.activity.ActivityRows.WriterRow;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.millrace.network;
 
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.broker.api.Await;
 import io.millrace.broker.api.RequestDispatcher;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.broker.load.ReplicaLoadMeter;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.broker.topics.DeletedTopicRetention;
-import io.millrace.insight.activity.ActivityRows;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
 import io.millrace.insight.activity.BrokerActivity;
 import io.millrace.insight.activity.BrokerTraffic;
 import io.millrace.insight.activity.ClusterActivity;

@@ -1,5 +1,10 @@
 package io.millrace.restore;
 
+import io.millrace.api.restore.TakeCutCall;
+import io.millrace.api.restore.TakeCutCall.Cut;
+import io.millrace.api.restore.TakeCutCall.Group;
+import io.millrace.api.restore.TakeCutCall.Position;
+import io.millrace.api.restore.TakeCutCall.Request;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -24,7 +29,6 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.OperationNotAttemptedException;
 
@@ -33,24 +37,12 @@ import org.apache.kafka.common.errors.OperationNotAttemptedException;
  * committed in all of its partitions before these ends, or in none. A standby that has reached them can take over.
  */
 public record TakeCutOperation(MetadataLog metadata, int brokerId, CutStepOperation local, BrokerRequests brokers)
-        implements Operation<TakeCutOperation.Request, TakeCutOperation.Cut> {
-    public static final OperationType<Request, Cut> TYPE = OperationType.json("TakeCut", Request.class, Cut.class);
-
+        implements Operation<Request, TakeCutCall.Cut> {
     private static final long METADATA_MS_MAX = 5_000;
-
-    /** @param topicIds unknown ones are left out */
-    public record Request(List<String> topicIds) {}
-
-    /** @param ends the high watermarks, by topic and partition */
-    public record Cut(Map<String, List<Long>> ends, List<Group> groups) {}
-
-    public record Group(String name, boolean isShareGroup, List<Position> positions) {}
-
-    public record Position(TopicPartition partition, long offset, String metadata) {}
 
     @Override
     public OperationType<Request, Cut> type() {
-        return TYPE;
+        return TakeCutCall.TYPE;
     }
 
     /** It delays commits, and shows all groups. */

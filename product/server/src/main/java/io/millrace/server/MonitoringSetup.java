@@ -1,13 +1,13 @@
 package io.millrace.server;
 
 import io.millrace.admin.connector.ConnectorReports;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.LogDirStatus;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.http.HttpBudgets;
-import io.millrace.insight.activity.ActivityRows;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
 import io.millrace.insight.activity.BrokerActivity;
 import io.millrace.insight.activity.BrokerTraffic;
 import io.millrace.insight.activity.ClusterActivity;

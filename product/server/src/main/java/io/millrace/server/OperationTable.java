@@ -22,8 +22,7 @@ import io.millrace.admin.connector.DescribeConnectorsOperation;
 import io.millrace.admin.connector.ListConnectorClassesOperation;
 import io.millrace.admin.connector.ValidateConnectorOperation;
 import io.millrace.admin.connector.WorkerRequests;
-import io.millrace.broker.api.share.FindGivenUpJobsOperation;
-import io.millrace.broker.api.share.ListUnfinishedJobsOperation;
+import io.millrace.api.report.VerifyCall;
 import io.millrace.broker.api.topics.ReassignOperation;
 import io.millrace.broker.changes.ResetOffsetsOperation;
 import io.millrace.broker.operation.Operation;
@@ -34,7 +33,9 @@ import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.TeamRanges;
 import io.millrace.queues.requests.AwaitRecordsOperation;
 import io.millrace.queues.requests.CountDeadLettersOperation;
+import io.millrace.queues.requests.FindGivenUpJobsOperation;
 import io.millrace.queues.requests.ListDeadLettersOperation;
+import io.millrace.queues.requests.ListUnfinishedJobsOperation;
 import io.millrace.queues.requests.RedriveOperation;
 import io.millrace.queues.requests.SettleRecordsOperation;
 import io.millrace.queues.requests.ShareCountsOperation;
@@ -105,7 +106,7 @@ final class OperationTable {
         all.add(new ShareCountsOperation(shares.states(), shares.requests(), shares.latest()));
         all.add(new StartQueueOperation(services.components().groups(), shares.states()));
         all.add(new UndeleteOperation(log, new TeamRanges(metadata.config()), jobs));
-        for (VerifyOperation.Target target : VerifyOperation.Target.values()) {
+        for (VerifyCall.Target target : VerifyCall.Target.values()) {
             all.add(new VerifyOperation(activity, target));
         }
         all.addAll(extensions.activity().reports());

@@ -9,10 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.broker.activity.ReportOperation;
-import io.millrace.broker.admin.FreeTopicOperation;
-import io.millrace.broker.admin.MaintenanceOperation;
-import io.millrace.broker.admin.UndeleteOperation;
+import io.millrace.api.admin.FreeTopicCall;
+import io.millrace.api.admin.MaintenanceCall;
+import io.millrace.api.admin.UndeleteCall;
+import io.millrace.api.report.ReportCall;
 import io.millrace.broker.cluster.join.PeerConnections;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.operation.OperationCall;
@@ -169,7 +169,7 @@ class AccessControlTest {
                     .get();
             assertThat(report(ann, "cluster:deleted:")).doesNotContain("secret");
             assertThatThrownBy(() -> ClusterAdmin.operations(ann)
-                            .call(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(id.toString())))
+                            .call(FreeTopicCall.TYPE, new FreeTopicCall.Request(id.toString())))
                     .isInstanceOf(AuthorizationException.class)
                     .hasMessageNotContaining("secret");
 
@@ -195,8 +195,8 @@ class AccessControlTest {
     private static void undelete(Admin admin, Uuid topicId, String name) {
         ClusterAdmin.operations(admin)
                 .call(
-                        UndeleteOperation.TYPE,
-                        new UndeleteOperation.Request(topicId.toString(), name, Optional.empty()));
+                        UndeleteCall.TYPE,
+                        new UndeleteCall.Request(topicId.toString(), name, Optional.empty()));
     }
 
     /** @param query {@code SCOPE:SUBJECT:ARGUMENT}, with the scope {@code cluster} or {@code broker} */
@@ -205,7 +205,7 @@ class AccessControlTest {
         var call = new OperationCall(
                 "Report." + parts[1],
                 parts[0].equals("broker"),
-                RecordJson.encode(new ReportOperation.Request(parts[2])));
+                RecordJson.encode(new ReportCall.Request(parts[2])));
         return Utils.utf8(
                 ClusterAdmin.operations(admin).exchange(call).orElseThrow().bodyOrThrow());
     }
@@ -235,21 +235,21 @@ class AccessControlTest {
 
     @Test
     void maintenanceNeedsAlterOnTheCluster() throws Exception {
-        var start = new MaintenanceOperation.Request(0, true);
+        var start = new MaintenanceCall.Request(0, true);
         try (Admin administrator = anonymous();
                 Admin ann = ann()) {
             administrator
                     .createAcls(List.of(acl(AclOperation.ALL, ResourceType.TOPIC, "*")))
                     .all()
                     .get();
-            assertThatThrownBy(() -> ClusterAdmin.operations(ann).call(MaintenanceOperation.TYPE, start))
+            assertThatThrownBy(() -> ClusterAdmin.operations(ann).call(MaintenanceCall.TYPE, start))
                     .isInstanceOf(ClusterAuthorizationException.class);
             administrator
                     .createAcls(List.of(acl(AclOperation.ALTER, ResourceType.CLUSTER, "kafka-cluster")))
                     .all()
                     .get();
             await().ignoreExceptions()
-                    .untilAsserted(() -> ClusterAdmin.operations(ann).call(MaintenanceOperation.TYPE, start));
+                    .untilAsserted(() -> ClusterAdmin.operations(ann).call(MaintenanceCall.TYPE, start));
         }
     }
 

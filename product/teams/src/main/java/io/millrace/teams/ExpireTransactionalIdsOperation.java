@@ -1,5 +1,8 @@
 package io.millrace.teams;
 
+import io.millrace.api.teams.ExpireTransactionalIdsCall;
+import io.millrace.api.teams.ExpireTransactionalIdsCall.Request;
+import io.millrace.api.teams.ExpireTransactionalIdsCall.Response;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -13,18 +16,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Removes idle transactional ids from the coordinator of one broker, before they expire by themselves. */
 public record ExpireTransactionalIdsOperation(TransactionCoordinator transactions)
-        implements Operation<ExpireTransactionalIdsOperation.Request, ExpireTransactionalIdsOperation.Response> {
-    public static final OperationType<Request, Response> TYPE =
-            OperationType.json("ExpireTransactionalIds", Request.class, Response.class);
-
-    /** See {@link TransactionCoordinator#expire}. */
-    public record Request(int broker, String prefix, long idleMs, boolean onlyCounts) {}
-
-    public record Response(int ids) {}
-
+        implements Operation<Request, ExpireTransactionalIdsCall.Response> {
     @Override
     public OperationType<Request, Response> type() {
-        return TYPE;
+        return ExpireTransactionalIdsCall.TYPE;
     }
 
     @Override

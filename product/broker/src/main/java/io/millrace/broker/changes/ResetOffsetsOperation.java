@@ -2,11 +2,11 @@ package io.millrace.broker.changes;
 
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.groups.OffsetCommitHandler;
+import io.millrace.broker.groups.CoordinatorLookup;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
-import io.millrace.broker.share.AssignmentCheck;
 import io.millrace.coordinator.group.GroupCoordinator;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
@@ -47,8 +47,8 @@ public record ResetOffsetsOperation(MetadataLog metadata, GroupCoordinator group
 
     @Override
     public Place<Empty> place(OperationContext context, GroupReset reset) {
-        int coordinator =
-                AssignmentCheck.coordinator(CommandResults.latestImage(metadata).join(), reset.group());
+        int coordinator = CoordinatorLookup.coordinator(
+                CommandResults.latestImage(metadata).join(), reset.group());
         return coordinator == PartitionImage.NO_LEADER ? new Place.Here<>() : new Place.Broker<>(coordinator);
     }
 

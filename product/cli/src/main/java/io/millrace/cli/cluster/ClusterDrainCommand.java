@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.admin.CancelMovesOperation;
+import io.millrace.api.admin.CancelMovesCall;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.metadata.balance.BrokerDrain;
@@ -203,7 +203,7 @@ final class ClusterDrainCommand extends ReassignmentCommand {
     private void cancelDrain(Admin admin) {
         ClusterLayout.of(admin).requireBroker(broker);
         int planned = operations(admin)
-                .find(CancelMovesOperation.TYPE, new CancelMovesOperation.Request(broker))
+                .find(CancelMovesCall.TYPE, new CancelMovesCall.Request(broker))
                 .orElse(Progress.NONE)
                 .remaining();
         Set<TopicPartition> leaving = await(admin.listPartitionReassignments().reassignments()).entrySet().stream()

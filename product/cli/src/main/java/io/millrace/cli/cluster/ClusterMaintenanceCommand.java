@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.admin.MaintenanceOperation;
+import io.millrace.api.admin.MaintenanceCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import java.util.List;
@@ -71,7 +71,7 @@ final class ClusterMaintenanceCommand extends AdminCommand {
     private void request(Admin admin) {
         try {
             if (operations(admin)
-                    .find(MaintenanceOperation.TYPE, new MaintenanceOperation.Request(broker, !end))
+                    .find(MaintenanceCall.TYPE, new MaintenanceCall.Request(broker, !end))
                     .isEmpty()) {
                 throw CliException.failed(
                         "The broker that answered does not support maintenance: it is Apache Kafka, or an older Millrace. Upgrade all brokers, and run 'millrace cluster upgrade'.");

@@ -1,6 +1,6 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.admin.CancelMovesOperation;
+import io.millrace.api.admin.CancelMovesCall;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.output.Table;
@@ -48,7 +48,7 @@ final class ClusterRebalanceCommand extends ReassignmentCommand {
         if (cancel) {
             confirmation.refuseDryRun("--cancel");
             int cancelled = operations(admin)
-                    .call(CancelMovesOperation.TYPE, new CancelMovesOperation.Request(MovePlan.REBALANCE))
+                    .call(CancelMovesCall.TYPE, new CancelMovesCall.Request(MovePlan.REBALANCE))
                     .remaining();
             printResult("Cancelled " + cancelled + " move(s).", "cancelled", cancelled);
             return;

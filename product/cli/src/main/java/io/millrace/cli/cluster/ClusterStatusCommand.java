@@ -1,16 +1,14 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.OutageRow;
 import io.millrace.cli.cluster.ClusterDescription.Broker;
 import io.millrace.cli.cluster.ClusterDescription.QuorumRole;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.OutageRow;
-import io.millrace.insight.activity.ReportOperation;
 import io.millrace.migration.admin.ClusterName;
 import io.millrace.migration.admin.SuperUsers;
 import io.millrace.server.ProgramVersion;

@@ -1,16 +1,16 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.DamageRow;
+import io.millrace.api.report.VerifyCall;
+import io.millrace.api.report.VerifyCall.Target;
+import io.millrace.api.report.VerifyRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.DamageRow;
-import io.millrace.insight.activity.VerifyOperation;
-import io.millrace.insight.activity.VerifyOperation.Target;
-import io.millrace.insight.activity.VerifyRow;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.protocol.records.UnreadableOffsets;
 import io.millrace.system.Amounts;
@@ -130,8 +130,8 @@ final class ClusterVerifyCommand extends AdminCommand {
     }
 
     private VerifyProgress check(Admin admin, Target target) {
-        var request = new VerifyOperation.Request(
-                ThreadLocalRandom.current().nextLong(1L << 59), (long) throttleMib << 20, topic);
+        var request =
+                new VerifyCall.Request(ThreadLocalRandom.current().nextLong(1L << 59), (long) throttleMib << 20, topic);
         VerifyProgress progress = new VerifyProgress();
         pollMs = BACKOFF.firstMs();
         while (true) {

@@ -1,8 +1,8 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.admin.DescribeMovesOperation;
-import io.millrace.admin.DescribeMovesOperation.Plans;
-import io.millrace.admin.MoveOperation;
+import io.millrace.api.admin.DescribeMovesCall;
+import io.millrace.api.admin.DescribeMovesCall.Plans;
+import io.millrace.api.admin.MoveCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
@@ -77,7 +77,7 @@ abstract class ReassignmentCommand extends AdminCommand {
         long rate = throttleMib == null ? MovePlan.DEFAULT_RATE : throttleMib * MIB;
         OperationClient operations = operations(admin);
         if (operations
-                .find(DescribeMovesOperation.TYPE, new Empty())
+                .find(DescribeMovesCall.TYPE, new Empty())
                 .filter(Plans::supported)
                 .isEmpty()) {
             try (ReassignmentThrottle throttle = new ReassignmentThrottle(admin, rate)) {
@@ -91,11 +91,11 @@ abstract class ReassignmentCommand extends AdminCommand {
     }
 
     private Progress follow(OperationClient operations, MovePlan plan) {
-        Plans latest = MoveOperation.send(operations, plan);
+        Plans latest = MoveCall.send(operations, plan);
         while (latest.progress(plan.broker()).isRunning()) {
             printProgress(latest.progress(plan.broker()));
             ReassignmentRun.sleep();
-            Plans next = operations.call(DescribeMovesOperation.TYPE, new Empty());
+            Plans next = operations.call(DescribeMovesCall.TYPE, new Empty());
             latest = next.version() > latest.version() ? next : latest;
         }
         return latest.progress(plan.broker());

@@ -2,7 +2,7 @@ package io.millrace.cli.cluster;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
-import io.millrace.broker.api.topics.ReassignOperation;
+import io.millrace.api.admin.ReassignCall;
 import io.millrace.metadata.balance.ReplicaMove;
 import io.millrace.metadata.move.MoveRequest.Progress;
 import io.millrace.metadata.move.MoveRequest.State;
@@ -129,11 +129,11 @@ record ReassignmentRun(Admin admin) {
             return;
         }
         throttle.add(moves);
-        var request = new ReassignOperation.Request(moves.stream()
-                .map(move -> new ReassignOperation.Target(
+        var request = new ReassignCall.Request(moves.stream()
+                .map(move -> new ReassignCall.Target(
                         move.partition().topic(), move.partition().partition(), move.replicas()))
                 .toList());
-        if (ClusterAdmin.operations(admin).find(ReassignOperation.TYPE, request).isEmpty()) {
+        if (ClusterAdmin.operations(admin).find(ReassignCall.TYPE, request).isEmpty()) {
             startInApacheKafka(moves);
         }
         // Again: before the moves started, another command may have removed these throttles as stale.

@@ -1,10 +1,10 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.BalanceRow;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.BalanceRow;
-import io.millrace.insight.activity.BalanceRows;
 import io.millrace.metadata.balance.BalancePlan;
 import io.millrace.metadata.balance.BalancePlanner;
 import io.millrace.metadata.balance.Goal;
@@ -32,7 +32,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 record RebalancePlan(Map<ReplicaMove, String> reasons, List<String> remaining, int pinned) {
     static RebalancePlan of(Admin admin, ClusterLayout layout, boolean keepPinned) {
-        return ActivityClient.find(admin, Subject.BALANCE, keepPinned ? BalanceRows.KEEP_PINNED : "", BalanceRow.class)
+        return ActivityClient.find(admin, Subject.BALANCE, keepPinned ? ActivityQuery.KEEP_PINNED : "", BalanceRow.class)
                 .map(report -> fromReport(layout, report))
                 .orElseGet(() -> fromLayout(layout));
     }

@@ -1,14 +1,14 @@
 package io.millrace.cli.cluster;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.StoreRow;
+import io.millrace.api.report.VerifyCall.Target;
+import io.millrace.api.report.VerifyRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.VerifyOperation.Target;
-import io.millrace.insight.activity.VerifyRow;
-import io.millrace.insight.tiering.StoreRow;
 import io.millrace.remote.verify.ObjectLoss;
 import io.millrace.system.Amounts;
 import java.util.List;

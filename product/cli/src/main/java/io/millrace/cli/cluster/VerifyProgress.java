@@ -1,7 +1,7 @@
 package io.millrace.cli.cluster;
 
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.VerifyRow;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.VerifyRow;
 import io.millrace.system.Amounts;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,7 +1,7 @@
 package io.millrace.cli.context;
 
-import io.millrace.admin.DescribeLoginOperation;
-import io.millrace.admin.DescribeLoginOperation.Login;
+import io.millrace.api.admin.DescribeLoginCall;
+import io.millrace.api.admin.DescribeLoginCall.Login;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.SavedLogin;
@@ -24,7 +24,7 @@ public final class WhoamiCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         Login login = operations(admin)
-                .find(DescribeLoginOperation.TYPE, new Empty())
+                .find(DescribeLoginCall.TYPE, new Empty())
                 .orElseThrow(() -> CliException.failed(
                         "The broker cannot describe a login. It is not Millrace, or it needs an upgrade."));
         Optional<SavedLogin.Expiry> expiry = client.savedLogin().map(SavedLogin::expiry);

@@ -2,10 +2,10 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.describePartitions;
 
+import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.report.LogOffsets;
 import io.millrace.cli.report.ReportedLag;
-import io.millrace.insight.activity.ActivityRows.LagRow;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.insight.verdict.GroupChecks;
 import io.millrace.insight.verdict.GroupFacts.Progress;

@@ -2,11 +2,11 @@ package io.millrace.cli.doctor;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.RackRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.report.AdminFacts;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.RackRow;
 import io.millrace.insight.verdict.CheckedReports;
 import io.millrace.insight.verdict.ClusterFacts;
 import io.millrace.insight.verdict.Diagnosis;

@@ -1,6 +1,6 @@
 package io.millrace.cli.doctor;
 
-import io.millrace.insight.activity.RackRow;
+import io.millrace.api.report.RackRow;
 import io.millrace.insight.verdict.Diagnosis;
 import io.millrace.system.Amounts;
 import java.util.Comparator;

@@ -2,13 +2,13 @@ package io.millrace.cli.group;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.api.queues.StartQueueCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.migration.admin.RequestRetries;
-import io.millrace.queues.requests.StartQueueOperation;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -96,7 +96,7 @@ public final class QueueSetup {
                         .forEach((id, found) -> starts.put(id.partition(), found.offset()));
             }
             var _ = AdminCommand.operations(admin)
-                    .call(StartQueueOperation.TYPE, new StartQueueOperation.Request(group, jobs, starts));
+                    .call(StartQueueCall.TYPE, new StartQueueCall.Request(group, jobs, starts));
             return Optional.empty();
         } catch (ApiException e) {
             return Optional.of("The group shows the jobs of topic " + jobs

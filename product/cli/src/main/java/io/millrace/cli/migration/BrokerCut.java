@@ -1,11 +1,11 @@
 package io.millrace.cli.migration;
 
+import io.millrace.api.restore.TakeCutCall;
 import io.millrace.migration.backup.CommitCut;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.GroupPositions;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
-import io.millrace.restore.TakeCutOperation;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -18,9 +18,9 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 record BrokerCut(ClusterLogs cluster) implements CommitCut {
     @Override
     public ClusterSnapshot take(ClusterSnapshot earlier) {
-        var request = new TakeCutOperation.Request(
+        var request = new TakeCutCall.Request(
                 earlier.topicIds().values().stream().map(Uuid::toString).toList());
-        TakeCutOperation.Cut cut = cluster.admin().call(TakeCutOperation.TYPE, request);
+        TakeCutCall.Cut cut = cluster.admin().call(TakeCutCall.TYPE, request);
         List<PartitionRange> ranges = earlier.ranges().stream()
                 .map(range -> range.until(end(cut, range.partition())))
                 .toList();
@@ -33,7 +33,7 @@ record BrokerCut(ClusterLogs cluster) implements CommitCut {
         return new ClusterSnapshot(earlier.topics(), ranges, groups, earlier.policies()).only(earlier.topicNames());
     }
 
-    private static long end(TakeCutOperation.Cut cut, TopicPartition partition) {
+    private static long end(TakeCutCall.Cut cut, TopicPartition partition) {
         List<Long> ends = cut.ends().getOrDefault(partition.topic(), List.of());
         if (partition.partition() >= ends.size()) {
             throw new UnknownTopicOrPartitionException(partition + " was deleted");
@@ -41,13 +41,13 @@ record BrokerCut(ClusterLogs cluster) implements CommitCut {
         return ends.get(partition.partition());
     }
 
-    private static GroupPositions positions(TakeCutOperation.Group group) {
+    private static GroupPositions positions(TakeCutCall.Group group) {
         return new GroupPositions(
                 group.name(),
                 false,
                 group.positions().stream()
                         .collect(Collectors.toMap(
-                                TakeCutOperation.Position::partition,
+                                TakeCutCall.Position::partition,
                                 position -> new OffsetAndMetadata(position.offset(), position.metadata()))));
     }
 }

@@ -1,17 +1,17 @@
 package io.millrace.cli.migration;
 
+import io.millrace.api.standby.CreateStandbyCall;
+import io.millrace.api.standby.CreateStandbyCall.Setting;
+import io.millrace.api.standby.CreateStandbyCall.Settings;
+import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.api.standby.DescribePrimaryCall.Source;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
-import io.millrace.standby.operation.CreateStandbyOperation;
-import io.millrace.standby.operation.CreateStandbyOperation.Setting;
-import io.millrace.standby.operation.CreateStandbyOperation.Settings;
-import io.millrace.standby.operation.DescribePrimaryOperation;
-import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
-import io.millrace.standby.operation.DescribePrimaryOperation.Source;
 import io.millrace.system.Amounts;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -87,11 +87,11 @@ final class StandbyCreateCommand extends StandbySubcommand {
                 SourceClient.properties(from, fromConfig, "millrace-standby", client.timeoutMs());
         try (var primary = new ClusterAdmin(ofPrimary)) {
             Collection<Node> brokers = SourceClient.brokers(primary, from);
-            Primary described = primary.find(DescribePrimaryOperation.TYPE, DescribePrimaryOperation.Request.OF_COMMAND)
+            Primary described = primary.find(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND)
                     .orElseThrow(() -> CliException.failed(
                             from + " is Apache Kafka, or an older Millrace. Copy it with 'millrace migrate'."));
             topics.selection().select(described.topics().keySet());
-            Primary own = admin.call(DescribePrimaryOperation.TYPE, DescribePrimaryOperation.Request.OF_COMMAND);
+            Primary own = admin.call(DescribePrimaryCall.TYPE, DescribePrimaryCall.Request.OF_COMMAND);
             requireDirection(own, described);
             if (rewinds) {
                 showRewind(admin, described);
@@ -113,8 +113,8 @@ final class StandbyCreateCommand extends StandbySubcommand {
                     keepMs,
                     rewinds,
                     StandbyLink.Phase.FOLLOWING);
-            Settings settings = admin.call(
-                    CreateStandbyOperation.TYPE, new CreateStandbyOperation.Request(link, List.of(), omitted));
+            Settings settings =
+                    admin.call(CreateStandbyCall.TYPE, new CreateStandbyCall.Request(link, List.of(), omitted));
             warnOfOtherAuthority(link);
             printResult(
                     "This cluster is now the standby of " + link.primaryAddress() + ". " + describe(settings)

@@ -1,12 +1,12 @@
 package io.millrace.cli.migration;
 
+import io.millrace.api.standby.PromoteStandbyCall;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.output.Table;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.protocol.standby.StandbyStatus;
-import io.millrace.standby.operation.PromoteStandbyOperation;
 import io.millrace.system.Amounts;
 import io.millrace.system.UntrustedText;
 import java.util.List;
@@ -80,7 +80,7 @@ final class StandbyPromoteCommand extends StandbySubcommand {
                         + advice)) {
             return ExitCode.DONE;
         }
-        admin.call(PromoteStandbyOperation.TYPE, new PromoteStandbyOperation.Request(isForced));
+        admin.call(PromoteStandbyCall.TYPE, new PromoteStandbyCall.Request(isForced));
         awaitEnd(admin);
         printResult(
                 "This cluster is promoted. "

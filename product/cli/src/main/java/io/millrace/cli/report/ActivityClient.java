@@ -1,10 +1,10 @@
 package io.millrace.cli.report;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ReportCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ReportOperation;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
@@ -16,7 +16,7 @@ public final class ActivityClient {
     /** Returns nothing if the broker has no such report, as with Apache Kafka. */
     public static <R extends Record> Optional<ActivityReport<R>> find(
             Admin admin, Subject subject, String argument, Class<R> type) {
-        return ReportOperation.find(AdminCommand.operations(admin), subject, argument, type);
+        return ReportCall.find(AdminCommand.operations(admin), subject, argument, type);
     }
 
     /** Returns no rows if the broker has no such report. */

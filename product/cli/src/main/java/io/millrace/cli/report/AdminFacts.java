@@ -4,9 +4,9 @@ import static io.millrace.cli.command.AdminCommand.allBrokers;
 import static io.millrace.cli.command.AdminCommand.await;
 
 import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
 import io.millrace.insight.verdict.ClusterFacts;
 import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.insight.verdict.ClusterFacts.Quorum;

@@ -1,9 +1,9 @@
 package io.millrace.cli.report;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.ClientRow;
 import io.millrace.cli.output.Table;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.ClientRow;
 import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

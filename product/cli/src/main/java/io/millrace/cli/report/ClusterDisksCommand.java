@@ -1,10 +1,10 @@
 package io.millrace.cli.report;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.DiskRow;
 import io.millrace.cli.output.Table;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows;
-import io.millrace.insight.activity.ActivityRows.DiskRow;
 import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;

@@ -1,11 +1,11 @@
 package io.millrace.cli.report;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.output.Table;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows;
-import io.millrace.insight.activity.ActivityRows.LagRow;
 import io.millrace.system.Amounts;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,8 +2,8 @@ package io.millrace.cli.report;
 
 import static io.millrace.cli.command.AdminCommand.await;
 
+import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.cli.command.AdminCommand;
-import io.millrace.insight.activity.ActivityRows.LagRow;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import java.util.HashMap;
 import java.util.HashSet;

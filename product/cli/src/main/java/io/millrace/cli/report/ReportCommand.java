@@ -1,10 +1,10 @@
 package io.millrace.cli.report;
 
+import io.millrace.api.report.ActivityReport;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.StopSignal;
 import io.millrace.cli.output.Table;
-import io.millrace.insight.activity.ActivityReport;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.io.Console;

@@ -1,7 +1,7 @@
 package io.millrace.cli.report;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.LagRow;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.LagRow;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;

@@ -1,13 +1,13 @@
 package io.millrace.cli.topic;
 
-import io.millrace.admin.FreeTopicOperation;
-import io.millrace.admin.UndeleteOperation;
+import io.millrace.api.admin.FreeTopicCall;
+import io.millrace.api.admin.UndeleteCall;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.DeletedTopicRow;
 import io.millrace.migration.admin.AdminResponses;
 import java.util.List;
 import java.util.Optional;
@@ -31,14 +31,13 @@ public record DeletedTopicsClient(Admin admin) {
     }
 
     void restore(String topicId, String name, Optional<Long> retentionMs) {
-        AdminCommand.operations(admin)
-                .call(UndeleteOperation.TYPE, new UndeleteOperation.Request(topicId, name, retentionMs));
+        AdminCommand.operations(admin).call(UndeleteCall.TYPE, new UndeleteCall.Request(topicId, name, retentionMs));
     }
 
     /** A broker that is short of space frees a deleted topic by itself, and may have been faster. */
     void free(String topicId) {
         try {
-            AdminCommand.operations(admin).call(FreeTopicOperation.TYPE, new FreeTopicOperation.Request(topicId));
+            AdminCommand.operations(admin).call(FreeTopicCall.TYPE, new FreeTopicCall.Request(topicId));
         } catch (UnknownTopicIdException notKept) {
             boolean isRestored = AdminResponses.await(admin.listTopics().listings()).stream()
                     .anyMatch(topic -> topic.topicId().toString().equals(topicId));

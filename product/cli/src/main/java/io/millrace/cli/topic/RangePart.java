@@ -1,6 +1,6 @@
 package io.millrace.cli.topic;
 
-import io.millrace.storage.LogRepairs;
+import io.millrace.api.admin.GiveUpCall.Offsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,11 +15,11 @@ record RangePart(long first, long last, String state) {
      *
      * @param givenUp may overlap each other, and reach beyond the range
      */
-    static List<RangePart> split(LogRepairs.Offsets range, List<LogRepairs.Offsets> givenUp) {
+    static List<RangePart> split(Offsets range, List<Offsets> givenUp) {
         List<RangePart> parts = new ArrayList<>();
         long next = range.first();
-        for (LogRepairs.Offsets lost : givenUp.stream()
-                .sorted(Comparator.comparingLong(LogRepairs.Offsets::first))
+        for (Offsets lost : givenUp.stream()
+                .sorted(Comparator.comparingLong(Offsets::first))
                 .toList()) {
             long first = Math.max(next, lost.first());
             long last = Math.min(range.last(), lost.last());

@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
+import io.millrace.api.report.TieredRow;
+import io.millrace.api.report.TieredTotals;
 import io.millrace.cli.output.Table;
-import io.millrace.insight.tiering.TieredRow;
-import io.millrace.insight.tiering.TieredTotals;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
-import io.millrace.admin.AdoptOperation;
+import io.millrace.api.admin.AdoptCall;
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.cli.command.CliException;
-import io.millrace.insight.activity.UnknownLogRow;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.errors.TopicExistsException;
@@ -38,8 +38,7 @@ final class TopicAdoptCommand extends UnknownLogsCommand {
         UnknownLogRow any = logs.getFirst();
         String name = newName.isEmpty() ? any.topic() : newName;
         try {
-            operations(admin)
-                    .call(AdoptOperation.TYPE, new AdoptOperation.Request(any.topicId(), newName, partitions, force));
+            operations(admin).call(AdoptCall.TYPE, new AdoptCall.Request(any.topicId(), newName, partitions, force));
         } catch (TopicExistsException e) {
             throw CliException.failed(
                     "Another topic named '" + name + "' exists. Choose a name, such as: millrace topic adopt " + topic

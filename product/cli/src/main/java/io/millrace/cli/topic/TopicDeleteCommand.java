@@ -1,10 +1,10 @@
 package io.millrace.cli.topic;
 
+import io.millrace.api.report.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
-import io.millrace.insight.activity.DeletedTopicRow;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,14 +1,14 @@
 package io.millrace.cli.topic;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.PinRow;
+import io.millrace.api.report.ActivityRows.TopicRow;
+import io.millrace.api.report.TieredRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.report.LogOffsets;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.PinRow;
-import io.millrace.insight.activity.ActivityRows.TopicRow;
-import io.millrace.insight.tiering.TieredRow;
 import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;

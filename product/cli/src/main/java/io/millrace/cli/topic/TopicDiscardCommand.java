@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
-import io.millrace.admin.DiscardOperation;
+import io.millrace.api.admin.DiscardCall;
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.cli.command.Confirmation;
-import io.millrace.insight.activity.UnknownLogRow;
 import io.millrace.system.Amounts;
 import java.util.List;
 import org.apache.kafka.clients.admin.Admin;
@@ -35,8 +35,7 @@ final class TopicDiscardCommand extends UnknownLogsCommand {
         confirmation.ask(() -> "This deletes " + found + " for good.");
         boolean execute = !confirmation.isDryRun();
         if (execute) {
-            brokers.forEach(
-                    broker -> operations(admin).call(DiscardOperation.TYPE, new DiscardOperation.Request(broker, id)));
+            brokers.forEach(broker -> operations(admin).call(DiscardCall.TYPE, new DiscardCall.Request(broker, id)));
         }
         printResult(
                 (execute

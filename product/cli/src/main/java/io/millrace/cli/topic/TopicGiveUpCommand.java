@@ -1,15 +1,15 @@
 package io.millrace.cli.topic;
 
-import io.millrace.admin.GiveUpOperation;
+import io.millrace.api.admin.GiveUpCall;
+import io.millrace.api.admin.GiveUpCall.Offsets;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.DamageRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.DamageRow;
-import io.millrace.storage.LogRepairs;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -72,7 +72,7 @@ final class TopicGiveUpCommand extends AdminCommand {
     boolean abortTransactions;
 
     /** The offsets that replicas have given up, by partition. A later replica copies the gaps there, and no records. */
-    private final Map<Integer, List<LogRepairs.Offsets>> lost = new HashMap<>();
+    private final Map<Integer, List<Offsets>> lost = new HashMap<>();
 
     private final NavigableMap<Integer, CliException> refusals = new TreeMap<>();
 
@@ -167,12 +167,12 @@ final class TopicGiveUpCommand extends AdminCommand {
     }
 
     private List<RangePart> giveUp(Admin admin, DamageRow row) {
-        var whole = new LogRepairs.Offsets(row.firstOffset(), row.lastOffset());
-        var request = new GiveUpOperation.Request(
+        var whole = new Offsets(row.firstOffset(), row.lastOffset());
+        var request = new GiveUpCall.Request(
                 row.broker(), topic, row.partition(), whole.first(), whole.last(), force, abortTransactions);
-        List<LogRepairs.Offsets> givenUp;
+        List<Offsets> givenUp;
         try {
-            GiveUpOperation.Result result = operations(admin).call(GiveUpOperation.TYPE, request);
+            GiveUpCall.Result result = operations(admin).call(GiveUpCall.TYPE, request);
             givenUp = result.ranges().isEmpty() ? List.of(whole) : result.ranges();
             result.aborted()
                     .forEach(
@@ -196,7 +196,7 @@ final class TopicGiveUpCommand extends AdminCommand {
             throw CliException.failed("The damage of partition " + row.partition() + " reaches beyond the offsets "
                     + whole + ". Run the command again.");
         }
-        List<LogRepairs.Offsets> ofPartition = lost.computeIfAbsent(row.partition(), _ -> new ArrayList<>());
+        List<Offsets> ofPartition = lost.computeIfAbsent(row.partition(), _ -> new ArrayList<>());
         ofPartition.addAll(givenUp);
         return RangePart.split(whole, ofPartition);
     }

@@ -1,6 +1,6 @@
 package io.millrace.cli.topic;
 
-import io.millrace.admin.PinOperation;
+import io.millrace.api.admin.PinCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,7 +32,7 @@ final class TopicPinCommand extends AdminCommand {
     @Override
     protected void run(Admin admin) {
         try {
-            operations(admin).call(PinOperation.TYPE, new PinOperation.Request(topic, !release));
+            operations(admin).call(PinCall.TYPE, new PinCall.Request(topic, !release));
         } catch (UnknownTopicOrPartitionException _) {
             throw CliException.topicNotFound(topic);
         }

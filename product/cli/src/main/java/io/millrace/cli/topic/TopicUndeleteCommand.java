@@ -1,8 +1,8 @@
 package io.millrace.cli.topic;
 
+import io.millrace.api.report.DeletedTopicRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
-import io.millrace.insight.activity.DeletedTopicRow;
 import io.millrace.system.Amounts;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.millrace.cli.topic;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.LagRow;
+import io.millrace.api.report.ActivityRows.WriterRow;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.report.AdminFacts;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.LagRow;
-import io.millrace.insight.activity.ActivityRows.WriterRow;
 import io.millrace.migration.admin.ClusterName;
 import io.millrace.system.Amounts;
 import java.time.Duration;

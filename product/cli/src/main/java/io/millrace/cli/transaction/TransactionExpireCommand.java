@@ -1,10 +1,10 @@
 package io.millrace.cli.transaction;
 
+import io.millrace.api.teams.ExpireTransactionalIdsCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.Quantities;
-import io.millrace.teams.ExpireTransactionalIdsOperation;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.Node;
 import picocli.CommandLine.Command;
@@ -52,9 +52,9 @@ final class TransactionExpireCommand extends AdminCommand {
     private int expire(Admin admin, long idleMs, boolean onlyCounts) {
         int ids = 0;
         for (Node broker : await(admin.describeCluster().nodes())) {
-            var request = new ExpireTransactionalIdsOperation.Request(broker.id(), prefix, idleMs, onlyCounts);
+            var request = new ExpireTransactionalIdsCall.Request(broker.id(), prefix, idleMs, onlyCounts);
             ids += operations(admin)
-                    .call(ExpireTransactionalIdsOperation.TYPE, request)
+                    .call(ExpireTransactionalIdsCall.TYPE, request)
                     .ids();
         }
         return ids;

@@ -2,8 +2,8 @@ package io.millrace.cli.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.VerifyRow;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.VerifyRow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -2,7 +2,7 @@ package io.millrace.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.insight.verdict.Diagnosis;
 import java.util.List;
 import java.util.Set;

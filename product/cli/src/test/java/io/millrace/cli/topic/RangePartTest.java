@@ -2,7 +2,7 @@ package io.millrace.cli.topic;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.storage.LogRepairs.Offsets;
+import io.millrace.api.admin.GiveUpCall.Offsets;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,9 +4,9 @@ import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.millrace.api.connector.ConnectorReport;
-import io.millrace.insight.activity.ActivityQuery;
-import io.millrace.insight.activity.ActivityRows.LagRow;
-import io.millrace.insight.activity.ReportOperation;
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityRows.LagRow;
+import io.millrace.api.report.ReportCall;
 import io.millrace.migration.admin.AdminResponses;
 import io.millrace.migration.records.ClusterAdmin;
 import java.time.Duration;
@@ -140,12 +140,11 @@ public final class GroupObservations {
     /** The brokers' lag leaves out transaction markers and aborted records, which a comparison of offsets would count for ever. */
     private Progress read(Reader reader, Supplier<Set<String>> topics) {
         try {
-            List<LagRow> rows =
-                    ReportOperation.find(admin, ActivityQuery.Subject.LAG, reader.group(), LagRow.class).stream()
-                            .flatMap(report -> report.rows().stream())
-                            .filter(row -> reader.topics().orElse(_ -> true).test(row.topic()))
-                            .filter(row -> !(reader.skipsEarlier() && row.uncommitted()) || hasGrown(row))
-                            .toList();
+            List<LagRow> rows = ReportCall.find(admin, ActivityQuery.Subject.LAG, reader.group(), LagRow.class).stream()
+                    .flatMap(report -> report.rows().stream())
+                    .filter(row -> reader.topics().orElse(_ -> true).test(row.topic()))
+                    .filter(row -> !(reader.skipsEarlier() && row.uncommitted()) || hasGrown(row))
+                    .toList();
             Predicate<String> isRead = reader.topics()
                     .orElseGet(() -> rows.stream().map(LagRow::topic).collect(Collectors.toSet())::contains);
             boolean isKnown = rows.isEmpty()

@@ -1,12 +1,12 @@
 package io.millrace.console.access;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.ClientRow;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.ClientRow;
 import io.millrace.insight.verdict.TeamRow;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.protocol.operation.TeamsReport;

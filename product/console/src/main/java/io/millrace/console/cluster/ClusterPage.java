@@ -1,17 +1,17 @@
 package io.millrace.console.cluster;
 
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.DiskRow;
+import io.millrace.api.report.ActivityRows.TrafficRow;
+import io.millrace.api.report.RackRow;
 import io.millrace.broker.api.RequestStats;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.ProblemNote;
-import io.millrace.insight.activity.ActivityQuery;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.ActivityRows.DiskRow;
-import io.millrace.insight.activity.ActivityRows.TrafficRow;
 import io.millrace.insight.activity.PartitionStates;
-import io.millrace.insight.activity.RackRow;
 import io.millrace.insight.verdict.ClusterVerdict;
 import io.millrace.insight.verdict.Diagnosis;
 import io.millrace.metadata.BrokerRegistration;

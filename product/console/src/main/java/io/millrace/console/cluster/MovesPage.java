@@ -1,15 +1,15 @@
 package io.millrace.console.cluster;
 
-import io.millrace.admin.CancelMovesOperation;
-import io.millrace.admin.DescribeMovesOperation;
-import io.millrace.admin.MoveOperation;
+import io.millrace.api.admin.CancelMovesCall;
+import io.millrace.api.admin.DescribeMovesCall;
+import io.millrace.api.admin.MoveCall;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.BalanceRow;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.JsonObject;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.BalanceRow;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
@@ -69,7 +69,7 @@ public record MovesPage(ConsoleView view) {
     }
 
     private Map<Integer, Progress> plans() {
-        return view.operations().call(DescribeMovesOperation.TYPE, new Empty()).byBroker();
+        return view.operations().call(DescribeMovesCall.TYPE, new Empty()).byBroker();
     }
 
     private JsonObject progress() {
@@ -150,7 +150,7 @@ public record MovesPage(ConsoleView view) {
         view.requireOnCluster(AclOperation.ALTER);
         plans().forEach((broker, plan) -> {
             if (plan.isRunning()) {
-                view.operations().call(CancelMovesOperation.TYPE, new CancelMovesOperation.Request(broker));
+                view.operations().call(CancelMovesCall.TYPE, new CancelMovesCall.Request(broker));
             }
         });
         for (TopicPartition id : partitions(PartitionImage::isReassigning).keySet()) {
@@ -181,7 +181,7 @@ public record MovesPage(ConsoleView view) {
             Function<ReplicaMove, @Nullable String> reason) {
         if (request.flag("apply")) {
             var steps = moves.stream().map(ReplicaMove::toStep).toList();
-            MoveOperation.send(
+            MoveCall.send(
                     view.operations(), new MovePlan(broker, MovePlan.DEFAULT_AT_ONCE, MovePlan.DEFAULT_RATE, steps));
         }
         List<JsonObject> rows = moves.stream()

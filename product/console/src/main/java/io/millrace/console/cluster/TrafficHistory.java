@@ -1,6 +1,6 @@
 package io.millrace.console.cluster;
 
-import io.millrace.insight.activity.ActivityRows.TrafficRow;
+import io.millrace.api.report.ActivityRows.TrafficRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -1,14 +1,14 @@
 package io.millrace.console.flow;
 
 import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.TopicRow;
+import io.millrace.api.report.ActivityRows.WriterRow;
 import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Group;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.TopicRow;
-import io.millrace.insight.activity.ActivityRows.WriterRow;
 import io.millrace.insight.lag.LagTotal;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.keys.GroupConfigs;

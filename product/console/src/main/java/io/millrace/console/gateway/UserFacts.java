@@ -1,10 +1,10 @@
 package io.millrace.console.gateway;
 
 import io.millrace.api.connector.ConnectorList;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.TrafficRow;
 import io.millrace.console.view.ConsoleView;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.TrafficRow;
 import io.millrace.insight.verdict.ClusterFacts;
 import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.insight.verdict.ClusterFacts.Quorum;

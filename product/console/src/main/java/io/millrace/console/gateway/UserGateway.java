@@ -1,5 +1,8 @@
 package io.millrace.console.gateway;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ReportCall;
 import io.millrace.broker.api.Await;
 import io.millrace.console.view.ConsoleException;
 import io.millrace.console.view.ConsoleView;
@@ -7,9 +10,6 @@ import io.millrace.console.view.JsonObject;
 import io.millrace.console.view.SubjectPage;
 import io.millrace.coordinator.group.state.Group;
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ReportOperation;
 import io.millrace.insight.lag.ConsumerLag.PartitionLag;
 import io.millrace.insight.lag.GroupPosition;
 import io.millrace.insight.lag.LeaderLogs.Range;
@@ -373,7 +373,7 @@ public final class UserGateway implements ConsoleView {
     @Override
     public <R extends Record> ActivityReport<R> report(Subject subject, String argument, Class<R> row)
             throws IOException {
-        return ReportOperation.read(operations(), subject, argument, row);
+        return ReportCall.read(operations(), subject, argument, row);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.millrace.console.groups;
 
+import io.millrace.api.queues.GroupRedrive;
 import io.millrace.console.view.ConfigEdit;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -17,7 +18,6 @@ import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.protocol.operation.ShareCounts;
 import io.millrace.protocol.operation.ShareWaits;
-import io.millrace.queues.requests.GroupRedrive;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

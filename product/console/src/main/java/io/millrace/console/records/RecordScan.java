@@ -1,8 +1,8 @@
 package io.millrace.console.records;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.DamageRow;
 import io.millrace.console.view.ConsoleView;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.DamageRow;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.network.user.ThrottledException;
 import io.millrace.protocol.LeaderClient;

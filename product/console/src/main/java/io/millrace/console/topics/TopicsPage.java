@@ -1,5 +1,10 @@
 package io.millrace.console.topics;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.TopicRow;
+import io.millrace.api.report.TieredRow;
+import io.millrace.api.report.TieredTotals;
 import io.millrace.console.groups.GroupOffsets;
 import io.millrace.console.view.ConfigListing;
 import io.millrace.console.view.ConsoleException;
@@ -7,13 +12,8 @@ import io.millrace.console.view.ConsoleRequest;
 import io.millrace.console.view.ConsoleView;
 import io.millrace.console.view.ConsoleView.Groups;
 import io.millrace.console.view.JsonObject;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.TopicRow;
 import io.millrace.insight.activity.PartitionStates;
 import io.millrace.insight.lag.LeaderLogs.Range;
-import io.millrace.insight.tiering.TieredRow;
-import io.millrace.insight.tiering.TieredTotals;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;

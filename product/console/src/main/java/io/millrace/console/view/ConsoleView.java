@@ -1,8 +1,8 @@
 package io.millrace.console.view;
 
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
 import io.millrace.formats.registry.RegistryClient;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
 import io.millrace.insight.lag.ConsumerLag.PartitionLag;
 import io.millrace.insight.lag.GroupPosition;
 import io.millrace.insight.lag.LeaderLogs.Range;

@@ -2,8 +2,8 @@ package io.millrace.console.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.report.ActivityRows.TrafficRow;
 import io.millrace.console.cluster.TrafficHistory.Sample;
-import io.millrace.insight.activity.ActivityRows.TrafficRow;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -1,12 +1,16 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.ChangeRow;
+import io.millrace.api.report.ActivityRows.LagRow;
+import io.millrace.api.report.ActivityRows.PinRow;
+import io.millrace.api.report.ActivityRows.TopicRow;
+import io.millrace.api.report.ActivityRows.WriterRow;
+import io.millrace.api.report.DeletedTopicRow;
+import io.millrace.api.report.RackRow;
+import io.millrace.api.report.TieredRow;
 import io.millrace.broker.operation.OperationContext;
-import io.millrace.insight.activity.ActivityRows.ChangeRow;
-import io.millrace.insight.activity.ActivityRows.LagRow;
-import io.millrace.insight.activity.ActivityRows.PinRow;
-import io.millrace.insight.activity.ActivityRows.TopicRow;
-import io.millrace.insight.activity.ActivityRows.WriterRow;
-import io.millrace.insight.tiering.TieredRow;
 import io.millrace.security.acl.ClientAccess;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.resource.ResourceType;

@@ -1,8 +1,8 @@
 package io.millrace.insight.activity;
 
-import io.millrace.insight.activity.ActivityRows.BalanceRow;
-import io.millrace.insight.activity.ActivityRows.LoadRow;
-import io.millrace.insight.activity.ActivityRows.PinRow;
+import io.millrace.api.report.ActivityRows.BalanceRow;
+import io.millrace.api.report.ActivityRows.LoadRow;
+import io.millrace.api.report.ActivityRows.PinRow;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.balance.BalancePlan;
 import io.millrace.metadata.balance.PlacedPartition;
@@ -23,9 +23,6 @@ import java.util.stream.Stream;
 
 /** Computes the rows about balancing. The broker that is asked collects the load of all brokers, and plans as the controller would. */
 public final class BalanceRows {
-    /** The argument of a plan that leaves pinned partitions alone. */
-    public static final String KEEP_PINNED = "keep-pinned";
-
     /** A value of DescribeConfigs has at most 32,767 bytes. */
     private static final int PART_CHARS = 30_000;
 

@@ -1,15 +1,17 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.ClientRow;
+import io.millrace.api.report.ActivityRows.DiskRow;
+import io.millrace.api.report.ActivityRows.TopicRow;
+import io.millrace.api.report.ActivityRows.WriterRow;
+import io.millrace.api.report.DeletedTopicRow;
+import io.millrace.api.report.StoreRow;
 import io.millrace.broker.topics.DeletedTopicRetention;
 import io.millrace.broker.usage.UsageTable;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.ActivityRows.ClientRow;
-import io.millrace.insight.activity.ActivityRows.DiskRow;
-import io.millrace.insight.activity.ActivityRows.TopicRow;
-import io.millrace.insight.activity.ActivityRows.WriterRow;
 import io.millrace.insight.lag.CoordinatedGroups;
 import io.millrace.insight.tiering.BrokerTiering;
-import io.millrace.insight.tiering.StoreRow;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.TopicImage;
@@ -218,7 +220,7 @@ public final class BrokerActivity implements AutoCloseable {
                                 deletedTopicRetentionMs(),
                                 System.currentTimeMillis())
                         .filter(row -> selected.test(row.topic()));
-            case UNKNOWN -> UnknownLogRow.of(image(), logs, replicas, query.argument()).stream();
+            case UNKNOWN -> UnknownLogReport.of(image(), logs, replicas, query.argument()).stream();
             case WRITERS -> writers().filter(row -> selected.test(row.topic()));
             case CLIENTS -> clients();
             case DISKS -> logs.directories().stream().map(this::disk);
@@ -226,7 +228,7 @@ public final class BrokerActivity implements AutoCloseable {
             case LAG -> LagRows.positions(groups, selected, image(), onIncomplete);
             case DEPENDENCIES -> dependencies().stream();
             case BROKERS -> Stream.of(process.state().get());
-            case REPAIR -> OutageRow.of(image(), process.automation().apply(image())).stream();
+            case REPAIR -> OutageFindings.of(image(), process.automation().apply(image())).stream();
             case BALANCE -> BalanceRows.load(process.load().apply(image()));
             case PINS -> BalanceRows.pins(image(), selected);
             case FILES -> LogFileRow.search(brokerId(), logs);
@@ -235,7 +237,7 @@ public final class BrokerActivity implements AutoCloseable {
             case LOST_OBJECTS -> tiering().losses().stream().filter(row -> selected.test(row.topic()));
             case TIERED -> tiering().partitions(selected).stream();
             case STORE -> Stream.of(tiering().store(query.argument().equals(StoreRow.CHECK)));
-            case RACKS -> RackRow.of(image(), replicas).filter(row -> selected.test(row.topic()));
+            case RACKS -> RackTraffic.of(image(), replicas).filter(row -> selected.test(row.topic()));
             case MEMORY -> memory().stream();
             case TRAFFIC -> counters.rows(query.argument());
         };

@@ -1,5 +1,8 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.DamageRow;
+import io.millrace.api.report.VerifyCall;
+import io.millrace.api.report.VerifyRow;
 import io.millrace.replication.Replicas;
 import io.millrace.replication.partition.Partition;
 import io.millrace.storage.CheckProgress;
@@ -44,7 +47,7 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
 
     private Stream<DamageRow> lostEnd(Partition partition) {
         return partition.awaitedOffsets().stream()
-                .map(lost -> DamageRow.ofLostEnd(
+                .map(lost -> DamageFindings.ofLostEnd(
                         replicas.brokerId(), partition.id().topicPartition(), lost, partition.awaitedBrokers()));
     }
 
@@ -53,7 +56,7 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
         return partition == null
                 ? Stream.empty()
                 : ranges.stream()
-                        .map(range -> DamageRow.of(
+                        .map(range -> DamageFindings.of(
                                 replicas.brokerId(), log.topicPartition(), range, partition.repairState()));
     }
 
@@ -73,7 +76,7 @@ public record BrokerDamage(LogStore logs, Replicas replicas) {
     }
 
     /** Starts a check of the logs, or returns its progress. */
-    VerifyRow verify(VerifyOperation.Request request) {
+    VerifyRow verify(VerifyCall.Request request) {
         CheckProgress progress;
         try {
             progress = logs.checks()

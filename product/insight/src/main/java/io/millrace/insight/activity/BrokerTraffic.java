@@ -1,9 +1,11 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.TrafficRow;
 import io.millrace.broker.api.RequestStats;
 import io.millrace.broker.api.RequestStats.ApiStats;
 import io.millrace.broker.usage.UsageTable;
-import io.millrace.insight.activity.ActivityRows.TrafficRow;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;

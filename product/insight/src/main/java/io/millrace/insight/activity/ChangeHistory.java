@@ -1,7 +1,8 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.ChangeRow;
 import io.millrace.broker.audit.ChangeSink;
-import io.millrace.insight.activity.ActivityRows.ChangeRow;
 import io.millrace.metadata.move.MoveKind;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.security.acl.ClientAccess;

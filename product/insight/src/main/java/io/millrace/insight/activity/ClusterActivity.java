@@ -1,19 +1,24 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.ChangeRow;
+import io.millrace.api.report.ActivityRows.ClientRow;
+import io.millrace.api.report.ActivityRows.DiskRow;
+import io.millrace.api.report.ActivityRows.LagRow;
+import io.millrace.api.report.ActivityRows.LoadRow;
+import io.millrace.api.report.ActivityRows.TopicRow;
+import io.millrace.api.report.ActivityRows.TrafficRow;
+import io.millrace.api.report.ActivityRows.WriterRow;
+import io.millrace.api.report.DamageRow;
+import io.millrace.api.report.DeletedTopicRow;
+import io.millrace.api.report.RackRow;
+import io.millrace.api.report.StoreRow;
+import io.millrace.api.report.TieredRow;
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.broker.operation.Operation;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.ActivityRows.ChangeRow;
-import io.millrace.insight.activity.ActivityRows.ClientRow;
-import io.millrace.insight.activity.ActivityRows.DiskRow;
-import io.millrace.insight.activity.ActivityRows.LagRow;
-import io.millrace.insight.activity.ActivityRows.LoadRow;
-import io.millrace.insight.activity.ActivityRows.TopicRow;
-import io.millrace.insight.activity.ActivityRows.TrafficRow;
-import io.millrace.insight.activity.ActivityRows.WriterRow;
 import io.millrace.insight.lag.ConsumerLag;
-import io.millrace.insight.tiering.StoreRow;
-import io.millrace.insight.tiering.TieredRow;
 import io.millrace.protocol.BrokerRequests;
 import io.millrace.remote.verify.ObjectLoss;
 import java.util.Comparator;
@@ -95,7 +100,7 @@ public record ClusterActivity(BrokerActivity local, BrokerRequests requests, Con
     }
 
     private Stream<? extends Record> plan(List<LoadRow> load, String argument) {
-        return BalanceRows.plan(local.image(), load, argument.equals(BalanceRows.KEEP_PINNED));
+        return BalanceRows.plan(local.image(), load, argument.equals(ActivityQuery.KEEP_PINNED));
     }
 
     /** All brokers report the partitions without a leader. */

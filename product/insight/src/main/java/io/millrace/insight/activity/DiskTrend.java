@@ -1,5 +1,6 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityRows;
 import java.util.ArrayDeque;
 
 /**

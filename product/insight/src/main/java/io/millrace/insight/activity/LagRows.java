@@ -1,8 +1,9 @@
 package io.millrace.insight.activity;
 
-import static io.millrace.insight.activity.ActivityRows.NONE;
+import static io.millrace.api.report.ActivityRows.NONE;
 
-import io.millrace.insight.activity.ActivityRows.LagRow;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.insight.lag.ConsumerLag;
 import io.millrace.insight.lag.ConsumerLag.PartitionLag;
 import io.millrace.insight.lag.CoordinatedGroups;

@@ -1,6 +1,7 @@
 package io.millrace.insight.activity;
 
-import io.millrace.insight.activity.ActivityRows.ChangeRow;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.ChangeRow;
 import io.millrace.metadata.move.MoveImage.MoveBatch;
 import io.millrace.metadata.move.MoveKind;
 import java.util.LinkedHashMap;

@@ -1,18 +1,19 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ReportCall;
+import io.millrace.api.report.ReportCall.Request;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.protocol.operation.OperationClient;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.security.acl.ClientAccess;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
@@ -31,31 +32,10 @@ public record ReportOperation<R extends Record>(
         Class<R> row,
         Predicate<String> asksAll,
         BiFunction<List<R>, String, Stream<? extends Record>> combine)
-        implements Operation<ReportOperation.Request, ActivityReport<?>> {
-    /** @param argument see {@link ActivityQuery} */
-    public record Request(String argument) {}
-
-    /** Returns empty if the broker has no such report. */
-    public static <R extends Record> Optional<ActivityReport<R>> find(
-            OperationClient client, Subject subject, String argument, Class<R> row) {
-        return client.find(
-                OperationType.json(name(subject), Request.class, bytes -> ActivityReport.decode(row, bytes)),
-                new Request(argument));
-    }
-
-    /** For clients within a broker, which has all reports. */
-    public static <R extends Record> ActivityReport<R> read(
-            OperationClient client, Subject subject, String argument, Class<R> row) {
-        return find(client, subject, argument, row).orElseThrow();
-    }
-
-    private static String name(Subject subject) {
-        return "Report." + subject.name().toLowerCase(Locale.ROOT);
-    }
-
+        implements Operation<Request, ActivityReport<?>> {
     @Override
     public OperationType<Request, ActivityReport<?>> type() {
-        return OperationType.json(name(subject), Request.class, bytes -> ActivityReport.decode(row, bytes));
+        return OperationType.json(ReportCall.name(subject), Request.class, bytes -> ActivityReport.decode(row, bytes));
     }
 
     @Override

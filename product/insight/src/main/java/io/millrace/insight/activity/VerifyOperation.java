@@ -1,11 +1,16 @@
 package io.millrace.insight.activity;
 
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.VerifyCall.Request;
+import io.millrace.api.report.VerifyCall.Target;
+import io.millrace.api.report.VerifyRow;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.broker.operation.Place;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.remote.log.RemoteLogCheck;
+import io.millrace.remote.verify.RequestedCheck;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -13,37 +18,7 @@ import org.apache.kafka.common.acl.AclOperation;
 
 /** Starts a check of records on all brokers. Repeating the request returns the progress of the same check. */
 public record VerifyOperation(BrokerActivity local, Target target)
-        implements Operation<VerifyOperation.Request, ActivityReport<VerifyRow>> {
-    public enum Target {
-        LOGS("VerifyLogs"),
-        /** The object store. The logs of a row are steps, its ranges bad objects, and its indexes rewritten ones. */
-        READ_OBJECTS("VerifyObjects"),
-        /** As {@link #READ_OBJECTS}, without downloading records. */
-        FIND_OBJECTS("FindObjects");
-
-        private final String operation;
-
-        Target(String operation) {
-            this.operation = operation;
-        }
-
-        public OperationType<Request, ActivityReport<VerifyRow>> type() {
-            return OperationType.json(operation, Request.class, bytes -> ActivityReport.decode(VerifyRow.class, bytes));
-        }
-    }
-
-    /**
-     * @param id chosen by the client
-     * @param topic empty for all topics
-     */
-    public record Request(long id, long bytesPerSecond, String topic) {
-        public Request {
-            if (id < 0 || bytesPerSecond < 1) {
-                throw new IllegalArgumentException("A check needs an id from 0 on, and a positive rate.");
-            }
-        }
-    }
-
+        implements Operation<Request, ActivityReport<VerifyRow>> {
     @Override
     public OperationType<Request, ActivityReport<VerifyRow>> type() {
         return target.type();
@@ -73,7 +48,20 @@ public record VerifyOperation(BrokerActivity local, Target target)
                 : local.tiering().sources().stream()
                         .map(store ->
                                 store.objects().verify(request.id(), request.topic(), request.bytesPerSecond(), depth))
-                        .map(progress -> VerifyRow.ofObjects(local.brokerId(), progress));
+                        .map(progress -> ofObjects(local.brokerId(), progress));
         return CompletableFuture.completedFuture(ActivityReport.of(rows, List.of(), false));
+    }
+
+    private static VerifyRow ofObjects(int broker, RequestedCheck.Progress progress) {
+        return new VerifyRow(
+                broker,
+                progress.steps(),
+                progress.finishedSteps(),
+                progress.bytes(),
+                progress.faults(),
+                progress.repaired(),
+                progress.failure(),
+                0,
+                List.of());
     }
 }

@@ -1,5 +1,8 @@
 package io.millrace.insight.tiering;
 
+import io.millrace.api.report.StoreRow;
+import io.millrace.api.report.TieredRow;
+import io.millrace.api.report.TieredTotals;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.keys.TopicConfigs;

@@ -1,10 +1,10 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.ActivityRows.DiskRow;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.DiskRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;
 import java.time.Duration;

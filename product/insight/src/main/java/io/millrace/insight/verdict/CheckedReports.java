@@ -1,7 +1,7 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import java.util.Collection;
 import java.util.List;

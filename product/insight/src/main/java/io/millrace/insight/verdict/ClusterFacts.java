@@ -1,8 +1,8 @@
 package io.millrace.insight.verdict;
 
 import io.millrace.api.connector.ConnectorList;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
 import io.millrace.protocol.operation.DeadLetterReport;
 import io.millrace.protocol.operation.TeamsReport;
 import io.millrace.protocol.standby.StandbyStatus;

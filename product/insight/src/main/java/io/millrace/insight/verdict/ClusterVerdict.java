@@ -1,10 +1,10 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.LagRow;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.LagRow;
+import io.millrace.api.report.OutageRow;
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.insight.activity.MemoryRow;
-import io.millrace.insight.activity.OutageRow;
-import io.millrace.insight.activity.UnknownLogRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.DamageRow;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.DamageRow;
 import io.millrace.insight.activity.LogFileRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityQuery.Subject;
 import io.millrace.insight.activity.DependencyRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;

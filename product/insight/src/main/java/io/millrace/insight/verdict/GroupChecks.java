@@ -1,7 +1,7 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityRows.ClientRow;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityRows.ClientRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.insight.verdict.GroupFacts.GroupMember;
 import io.millrace.insight.verdict.GroupFacts.Progress;

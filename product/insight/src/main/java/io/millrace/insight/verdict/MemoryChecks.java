@@ -1,6 +1,6 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityRows;
+import io.millrace.api.report.ActivityRows;
 import io.millrace.insight.activity.MemoryRow;
 import io.millrace.protocol.state.StateBudget;
 import io.millrace.protocol.state.StateKind;

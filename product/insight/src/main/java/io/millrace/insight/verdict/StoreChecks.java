@@ -1,8 +1,8 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.tiering.StoreRow;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.StoreRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import io.millrace.system.Amounts;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
 package io.millrace.insight.verdict;
 
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.BrokerRow;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import java.util.List;
 import java.util.function.Predicate;

@@ -2,6 +2,7 @@ package io.millrace.insight.activity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.report.ActivityRows;
 import org.junit.jupiter.api.Test;
 
 class DiskTrendTest {

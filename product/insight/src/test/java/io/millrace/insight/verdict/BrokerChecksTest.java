@@ -2,8 +2,8 @@ package io.millrace.insight.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.ActivityRows.DiskRow;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.DiskRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

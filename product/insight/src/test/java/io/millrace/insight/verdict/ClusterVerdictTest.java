@@ -3,10 +3,10 @@ package io.millrace.insight.verdict;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.api.connector.ConnectorList;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
-import io.millrace.insight.activity.ActivityRows.LagRow;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.insight.verdict.ClusterFacts.Quorum;
 import io.millrace.insight.verdict.ClusterFacts.TopicFacts;

@@ -2,7 +2,7 @@ package io.millrace.insight.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.insight.tiering.StoreRow;
+import io.millrace.api.report.StoreRow;
 import io.millrace.insight.verdict.Diagnosis.Finding;
 import io.millrace.insight.verdict.Diagnosis.Level;
 import java.util.ArrayList;

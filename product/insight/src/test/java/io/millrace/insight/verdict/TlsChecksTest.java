@@ -2,7 +2,7 @@ package io.millrace.insight.verdict;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.millrace.insight.activity.ActivityRows.BrokerRow;
+import io.millrace.api.report.ActivityRows.BrokerRow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;

@@ -1,8 +1,8 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.insight.activity.ActivityRows;
-import io.millrace.insight.activity.ActivityRows.ClientRow;
-import io.millrace.insight.activity.ActivityRows.WriterRow;
+import io.millrace.api.report.ActivityRows;
+import io.millrace.api.report.ActivityRows.ClientRow;
+import io.millrace.api.report.ActivityRows.WriterRow;
 import io.millrace.insight.activity.BrokerActivity;
 import io.millrace.storage.LogStore;
 import java.util.Comparator;

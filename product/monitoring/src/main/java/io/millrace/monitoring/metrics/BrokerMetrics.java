@@ -3,7 +3,7 @@ package io.millrace.monitoring.metrics;
 import io.millrace.admin.connector.ConnectorReports;
 import io.millrace.http.HttpBudgets;
 import io.millrace.insight.activity.BrokerActivity;
-import io.millrace.insight.activity.RackRow;
+import io.millrace.insight.activity.RackTraffic;
 import io.millrace.insight.lag.ConsumerLag;
 import io.millrace.insight.lag.CoordinatedGroups;
 import io.millrace.metadata.ClusterImage;
@@ -110,7 +110,7 @@ public final class BrokerMetrics {
         addSizes(metrics, directories);
         addClock(metrics, metadata.clockStatus());
         new DamageMetrics(activity.damage(), counts.repairs()).addTo(metrics);
-        new RackMetrics(RackRow.of(metadata.image(), replicas).toList()).addTo(metrics);
+        new RackMetrics(RackTraffic.of(metadata.image(), replicas).toList()).addTo(metrics);
         new StandbyMetrics(counts.standby().get()).addTo(metrics);
         metrics.counter(
                         "millrace_hung_transactions_total",

@@ -1,7 +1,7 @@
 package io.millrace.monitoring.metrics;
 
+import io.millrace.api.report.DamageRow;
 import io.millrace.insight.activity.BrokerDamage;
-import io.millrace.insight.activity.DamageRow;
 import io.millrace.replication.repair.RepairEvents;
 import io.millrace.storage.LogChecks;
 import java.util.List;

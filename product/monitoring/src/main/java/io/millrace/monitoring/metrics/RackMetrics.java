@@ -1,6 +1,6 @@
 package io.millrace.monitoring.metrics;
 
-import io.millrace.insight.activity.RackRow;
+import io.millrace.api.report.RackRow;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;

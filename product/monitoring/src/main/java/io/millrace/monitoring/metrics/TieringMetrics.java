@@ -1,7 +1,7 @@
 package io.millrace.monitoring.metrics;
 
+import io.millrace.api.report.TieredRow;
 import io.millrace.insight.tiering.BrokerTiering;
-import io.millrace.insight.tiering.TieredRow;
 import io.millrace.insight.tiering.TieringSources;
 import io.millrace.metadata.remote.RestorePoints.KeptPoint;
 import io.millrace.remote.cluster.CountingStore.Requests;

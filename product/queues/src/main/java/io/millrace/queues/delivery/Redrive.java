@@ -1,5 +1,6 @@
 package io.millrace.queues.delivery;
 
+import io.millrace.api.queues.ListDeadLettersCall.Letter;
 import io.millrace.coordinator.share.Redrives;
 import io.millrace.protocol.operation.RedriveCounts;
 import java.util.HashSet;
@@ -16,16 +17,6 @@ import org.apache.kafka.common.Uuid;
  * @param existing the offsets among those of the letters that still have a record
  */
 public record Redrive(Uuid topicId, int partition, List<Letter> letters, Set<Long> existing, boolean isDryRun) {
-    /** The offset of a dead letter, and that of the record that it names. */
-    public record Letter(long offset, long recordOffset) {
-        private static final long NO_RECORD = -1;
-
-        /** A letter that the redrive only passes, because it was handled in another cluster. */
-        public static Letter handled(long offset) {
-            return new Letter(offset, NO_RECORD);
-        }
-    }
-
     /** @param redrives has to be stored together with the deliveries */
     public record Result(RedriveCounts counts, Redrives redrives) {}
 

@@ -1,5 +1,9 @@
 package io.millrace.queues.requests;
 
+import io.millrace.api.queues.AwaitRecordsCall;
+import io.millrace.api.queues.AwaitRecordsCall.Request;
+import io.millrace.api.queues.AwaitRecordsCall.Response;
+import io.millrace.api.queues.AwaitRecordsCall.Watched;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -32,11 +36,7 @@ import org.apache.kafka.common.Uuid;
  * Waits until a partition of this leader has records for an HTTP client of the calling broker. One call stands for all those clients, and ends the
  * previous call of that broker. It neither reads nor locks records.
  */
-public final class AwaitRecordsOperation
-        implements Operation<AwaitRecordsOperation.Request, AwaitRecordsOperation.Response> {
-    public static final OperationType<Request, Response> TYPE =
-            OperationType.json("AwaitRecords", Request.class, Response.class);
-
+public final class AwaitRecordsOperation implements Operation<Request, AwaitRecordsCall.Response> {
     private static final long WAIT_MS = 5_000;
 
     /** The wait if a partition is not led by this broker yet. */
@@ -46,26 +46,13 @@ public final class AwaitRecordsOperation
     private final Executor threads = new BlockingPool("operation", 2);
     private final Map<Integer, CompletableFuture<Boolean>> calls = new ConcurrentHashMap<>();
 
-    /**
-     * Partitions of one topic.
-     *
-     * @param group a share group; empty for readers of the log
-     * @param offsets by partition. A request has the next offset to read. A response has the last stable offset, or for a group the highest number
-     */
-    public record Watched(String topicId, String group, Map<Integer, Long> offsets) {}
-
-    public record Request(int caller, List<Watched> topics) {}
-
-    /** @param topics only the partitions with records */
-    public record Response(List<Watched> topics) {}
-
     public AwaitRecordsOperation(ShareRequests shares) {
         this.shares = shares;
     }
 
     @Override
     public OperationType<Request, Response> type() {
-        return TYPE;
+        return AwaitRecordsCall.TYPE;
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.millrace.queues.requests;
 
+import io.millrace.api.queues.ListDeadLettersCall.Letter;
+import io.millrace.api.queues.ListDeadLettersCall.Letters;
+import io.millrace.api.queues.ListDeadLettersCall.Source;
 import io.millrace.broker.api.Await;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.queues.delivery.Redrive.Letter;
-import io.millrace.queues.requests.ListDeadLettersOperation.Letters;
-import io.millrace.queues.requests.ListDeadLettersOperation.Source;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashMap;

@@ -3,6 +3,12 @@ package io.millrace.queues.requests;
 import static io.millrace.queues.share.DeadLetterSettings.HEADER_PREFIX;
 import static io.millrace.queues.share.DeadLetterSettings.TOPIC_ID_HEADER;
 
+import io.millrace.api.queues.ListDeadLettersCall;
+import io.millrace.api.queues.ListDeadLettersCall.Letter;
+import io.millrace.api.queues.ListDeadLettersCall.Letters;
+import io.millrace.api.queues.ListDeadLettersCall.Page;
+import io.millrace.api.queues.ListDeadLettersCall.Request;
+import io.millrace.api.queues.ListDeadLettersCall.Source;
 import io.millrace.broker.api.Await;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -12,7 +18,6 @@ import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.TopicOrigin;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.queues.delivery.Redrive.Letter;
 import io.millrace.system.UntrustedText;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -33,41 +38,13 @@ import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.utils.Utils;
 
 /** Lists which records the dead letters of a share group name, one page of one partition of its dead-letter topic at a time. */
-public record ListDeadLettersOperation(ShareRequests requests)
-        implements Operation<ListDeadLettersOperation.Request, ListDeadLettersOperation.Page> {
-    public static final OperationType<Request, Page> TYPE =
-            OperationType.json("ListDeadLetters", Request.class, Page.class);
-
+public record ListDeadLettersOperation(ShareRequests requests) implements Operation<Request, ListDeadLettersCall.Page> {
     private static final int PAGE_RECORDS = 2_000;
     private static final int PAGE_BYTES = 64 << 20;
 
-    /**
-     * @param endOffset excluded; it may lie behind the end of the log
-     * @param copiedSinceMs older letters from before a copy count as handled. Without it, letters from before a copy are refused until a
-     *     redrive has passed them
-     */
-    public record Request(String group, int partition, long offset, long endOffset, Optional<Long> copiedSinceMs) {}
-
-    /** @param topicId empty if the letters have none, and the topic does not exist */
-    public record Source(String topic, String topicId, int partition) {
-        boolean isIn(TopicImage image) {
-            return topicId.equals(image.id().toString()) && image.hasPartition(partition);
-        }
-    }
-
-    public record Letters(Source source, List<Letter> letters) {}
-
-    /**
-     * The id, the number of partitions and the offsets are those of the dead-letter topic.
-     *
-     * @param expired on the first page, the letters that were deleted before a redrive has reached them. They may belong to other groups
-     */
-    public record Page(
-            String topicId, int partitions, long nextOffset, long endOffset, List<Letters> bySource, long expired) {}
-
     @Override
     public OperationType<Request, Page> type() {
-        return TYPE;
+        return ListDeadLettersCall.TYPE;
     }
 
     @Override

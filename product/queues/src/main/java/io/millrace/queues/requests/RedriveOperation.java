@@ -1,5 +1,9 @@
 package io.millrace.queues.requests;
 
+import io.millrace.api.queues.ListDeadLettersCall.Letter;
+import io.millrace.api.queues.ListDeadLettersCall.Source;
+import io.millrace.api.queues.RedriveCall;
+import io.millrace.api.queues.RedriveCall.Request;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -12,8 +16,6 @@ import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.RedriveCounts;
 import io.millrace.queues.delivery.Redrive;
-import io.millrace.queues.delivery.Redrive.Letter;
-import io.millrace.queues.requests.ListDeadLettersOperation.Source;
 import io.millrace.queues.share.LatestOffsets;
 import java.io.IOException;
 import java.util.List;
@@ -29,22 +31,10 @@ import org.apache.kafka.common.protocol.Errors;
 
 /** Makes the records that dead letters name available to their share group again. Runs on the leader of the records' partition. */
 public record RedriveOperation(ShareStateStore states, ShareRequests requests, LatestOffsets ends)
-        implements Operation<RedriveOperation.Request, RedriveCounts> {
-    public static final OperationType<Request, RedriveCounts> TYPE =
-            OperationType.json("RedriveDeadLetters", Request.class, RedriveCounts.class);
-
-    /** @param letters from one partition of the dead-letter topic, in its order. A letter before one of an earlier call is skipped */
-    public record Request(
-            String group,
-            Source source,
-            String letterTopicId,
-            int letterPartition,
-            List<Letter> letters,
-            boolean dryRun) {}
-
+        implements Operation<Request, RedriveCounts> {
     @Override
     public OperationType<Request, RedriveCounts> type() {
-        return TYPE;
+        return RedriveCall.TYPE;
     }
 
     @Override

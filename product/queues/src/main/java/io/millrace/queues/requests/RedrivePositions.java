@@ -1,12 +1,12 @@
 package io.millrace.queues.requests;
 
 import io.millrace.broker.api.Futures;
+import io.millrace.broker.groups.CoordinatorLookup;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.coordinator.share.ShareStateRequest;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.queues.share.AssignmentCheck;
 import io.millrace.queues.share.ShareEnvironment;
 import java.util.List;
 import java.util.OptionalLong;
@@ -39,7 +39,7 @@ record RedrivePositions(ShareEnvironment environment, String group, Uuid letterT
     /** Returns the highest position of all partitions of the group, or 0. */
     CompletableFuture<Long> highest() {
         ClusterImage image = environment.image().get();
-        int coordinator = AssignmentCheck.coordinator(image, group);
+        int coordinator = CoordinatorLookup.coordinator(image, group);
         if (coordinator == PartitionImage.NO_LEADER) {
             return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
         }

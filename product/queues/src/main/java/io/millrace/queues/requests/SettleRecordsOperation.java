@@ -1,5 +1,9 @@
 package io.millrace.queues.requests;
 
+import io.millrace.api.queues.SettleRecordsCall;
+import io.millrace.api.queues.SettleRecordsCall.Request;
+import io.millrace.api.queues.SettleRecordsCall.Response;
+import io.millrace.api.queues.SettleRecordsCall.Settlement;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -16,28 +20,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Acknowledges the records of HTTP workers at their leader. Unlike ShareAcknowledge, it needs no session, and has a result for each lock. */
-public record SettleRecordsOperation(ShareRequests shares)
-        implements Operation<SettleRecordsOperation.Request, SettleRecordsOperation.Response> {
-    public static final OperationType<Request, Response> TYPE =
-            OperationType.json("SettleRecords", Request.class, Response.class);
-
-    /**
-     * The decision about one record that a fetch has locked.
-     *
-     * @param delivery the random part of the member id of that fetch
-     * @param type see {@link io.millrace.queues.delivery.Acknowledgement}
-     */
-    public record Settlement(String topicId, int partition, long offset, String delivery, int type) {}
-
-    /** @param reason for the dead letters of the records that are given up. May be empty */
-    public record Request(int leader, String group, List<Settlement> settlements, String reason) {}
-
-    /** @param errors in the order of the request */
-    public record Response(List<Errors> errors) {}
-
+public record SettleRecordsOperation(ShareRequests shares) implements Operation<Request, SettleRecordsCall.Response> {
     @Override
     public OperationType<Request, Response> type() {
-        return TYPE;
+        return SettleRecordsCall.TYPE;
     }
 
     @Override

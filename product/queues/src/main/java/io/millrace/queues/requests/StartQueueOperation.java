@@ -1,7 +1,10 @@
 package io.millrace.queues.requests;
 
+import io.millrace.api.queues.StartQueueCall;
+import io.millrace.api.queues.StartQueueCall.Request;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
+import io.millrace.broker.groups.CoordinatorLookup;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -17,9 +20,7 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.operation.OperationType.Empty;
-import io.millrace.queues.share.AssignmentCheck;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -31,16 +32,10 @@ import org.apache.kafka.common.protocol.Errors;
  * Unlike AlterShareGroupOffsets, it never moves an offset. It leaves a group with members to them.
  */
 public record StartQueueOperation(GroupCoordinator groups, ShareStateStore states)
-        implements Operation<StartQueueOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("StartQueue", Request.class, Empty.class);
-
-    /** @param starts by partition. The others start at 0 */
-    public record Request(String group, String topic, Map<Integer, Long> starts) {}
-
+        implements Operation<Request, Empty> {
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return StartQueueCall.TYPE;
     }
 
     @Override
@@ -56,7 +51,7 @@ public record StartQueueOperation(GroupCoordinator groups, ShareStateStore state
 
     @Override
     public Place<Empty> place(OperationContext context, Request request) {
-        int coordinator = AssignmentCheck.coordinator(latestImage(context), request.group());
+        int coordinator = CoordinatorLookup.coordinator(latestImage(context), request.group());
         return coordinator == PartitionImage.NO_LEADER ? new Place.Here<>() : new Place.Broker<>(coordinator);
     }
 

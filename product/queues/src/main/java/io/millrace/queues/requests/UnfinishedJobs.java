@@ -11,7 +11,6 @@ import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.protocol.ErrorMapping;
 import io.millrace.protocol.OperationTransport;
 import io.millrace.protocol.operation.OperationType;
-import io.millrace.queues.share.AssignmentCheck;
 import io.millrace.storage.LogStore.RetentionHold;
 import java.util.HashMap;
 import java.util.List;

@@ -1,14 +1,12 @@
 package io.millrace.queues.share;
 
-import io.millrace.coordinator.ShardRuntime;
+import io.millrace.broker.groups.CoordinatorLookup;
 import io.millrace.coordinator.share.SharePartitionKey;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.PartitionImage;
-import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.BrokerRequests;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ShareGroupDescribeRequestData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData;
 import org.apache.kafka.common.message.ShareGroupDescribeResponseData.DescribedGroup;
@@ -19,19 +17,9 @@ import org.apache.kafka.common.protocol.Errors;
  * so that clients cannot create state that no group will ever delete.
  */
 public record AssignmentCheck(BrokerRequests brokers, ClusterImage image) {
-    /** Returns the broker that coordinates a group, or {@link PartitionImage#NO_LEADER}. */
-    public static int coordinator(ClusterImage image, String groupId) {
-        TopicImage offsets = image.topics().get(Topic.GROUP_METADATA_TOPIC_NAME);
-        return offsets == null
-                ? PartitionImage.NO_LEADER
-                : offsets.partitions()
-                        .get(ShardRuntime.shardOf(groupId, offsets.partitions().size()))
-                        .leader();
-    }
-
     /** Returns the ids of the members with the partition. Fails with INVALID_REQUEST if there is none, or with an error of the coordinator. */
     CompletableFuture<List<String>> members(SharePartitionKey key) {
-        int coordinator = coordinator(image, key.groupId());
+        int coordinator = CoordinatorLookup.coordinator(image, key.groupId());
         if (coordinator == PartitionImage.NO_LEADER) {
             return CompletableFuture.failedFuture(Errors.COORDINATOR_NOT_AVAILABLE.exception());
         }

@@ -2,6 +2,7 @@ package io.millrace.queues.delivery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.queues.ListDeadLettersCall;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.Redrives;
 import io.millrace.coordinator.share.StateBatch;
@@ -171,7 +172,10 @@ class WaitingRecordsTest {
         var redrive = new Redrive(
                 Uuid.ONE_UUID,
                 0,
-                List.of(new Redrive.Letter(7, 0), new Redrive.Letter(8, 0), new Redrive.Letter(9, 1)),
+                List.of(
+                        new ListDeadLettersCall.Letter(7, 0),
+                        new ListDeadLettersCall.Letter(8, 0),
+                        new ListDeadLettersCall.Letter(9, 1)),
                 Set.of(0L),
                 false);
 
@@ -232,7 +236,9 @@ class WaitingRecordsTest {
         var redrive = new Redrive(
                 Uuid.ONE_UUID,
                 0,
-                LongStream.range(0, 5).mapToObj(i -> new Redrive.Letter(i, i)).toList(),
+                LongStream.range(0, 5)
+                        .mapToObj(i -> new ListDeadLettersCall.Letter(i, i))
+                        .toList(),
                 Set.of(0L, 1L, 2L, 3L, 4L),
                 false);
         Redrive.Result first = redrive.applyTo(deliveries, Redrives.NONE);

@@ -2,6 +2,7 @@ package io.millrace.queues.share;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.queues.ListDeadLettersCall;
 import io.millrace.broker.api.BrokerFixture;
 import io.millrace.coordinator.Timestamps;
 import io.millrace.coordinator.share.Redrives;
@@ -38,7 +39,8 @@ class SharePartitionTest {
             broker.produce("t", 0, "a", "b");
             Partition partition = broker.partition("t", 0);
             var partitions = new SharePartitions(environment(broker), StateBudget.unlimited(StateKind.SHARE_SESSIONS));
-            var redrive = new Redrive(Uuid.ONE_UUID, 0, List.of(new Redrive.Letter(0, 0)), Set.of(0L), false);
+            var redrive =
+                    new Redrive(Uuid.ONE_UUID, 0, List.of(new ListDeadLettersCall.Letter(0, 0)), Set.of(0L), false);
             assertThat(partitions.open(key, partition).redrive(redrive)).isCompletedExceptionally();
             assertThat(writes).hasSize(1);
 

@@ -1,13 +1,13 @@
 package io.millrace.rest.poll;
 
 import com.google.common.collect.Maps;
+import io.millrace.api.queues.AwaitRecordsCall;
+import io.millrace.api.queues.AwaitRecordsCall.Request;
+import io.millrace.api.queues.AwaitRecordsCall.Response;
+import io.millrace.api.queues.AwaitRecordsCall.Watched;
 import io.millrace.broker.operation.OperationDispatcher;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
-import io.millrace.queues.requests.AwaitRecordsOperation;
-import io.millrace.queues.requests.AwaitRecordsOperation.Request;
-import io.millrace.queues.requests.AwaitRecordsOperation.Response;
-import io.millrace.queues.requests.AwaitRecordsOperation.Watched;
 import io.millrace.rest.RestSources;
 import io.millrace.system.BlockingPool;
 import java.util.ArrayList;
@@ -162,7 +162,7 @@ public final class RecordWatch {
     }
 
     private CompletableFuture<Optional<Response>> send(int leader, Request request) {
-        var type = AwaitRecordsOperation.TYPE;
+        var type = AwaitRecordsCall.TYPE;
         if (leader != sources.broker().id()) {
             return sources.broker().peers().operations(leader, null).find(type, request);
         }

@@ -2,12 +2,12 @@ package io.millrace.rest.queue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.ActivityReport;
+import io.millrace.api.report.ActivityRows.LagRow;
+import io.millrace.api.report.ReportCall;
 import io.millrace.broker.api.Await;
 import io.millrace.http.HttpAnswer;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.ActivityReport;
-import io.millrace.insight.activity.ActivityRows.LagRow;
-import io.millrace.insight.activity.ReportOperation;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.LeaderClient;
@@ -81,7 +81,7 @@ record DepthRequest(RestCall call, String group, String topic) {
 
     /** Unlike the offsets alone, the report leaves out deleted records, and the transaction marker after the last job. */
     private List<LagRow> startedPartitions(OperationClient operations) {
-        ActivityReport<LagRow> report = ReportOperation.read(operations, Subject.LAG, group, LagRow.class);
+        ActivityReport<LagRow> report = ReportCall.read(operations, Subject.LAG, group, LagRow.class);
         List<LagRow> rows =
                 report.rows().stream().filter(row -> row.group().equals(group)).toList();
         if (rows.stream().anyMatch(row -> !row.type().equals("share"))) {

@@ -1,9 +1,9 @@
 package io.millrace.rest.queue;
 
+import io.millrace.api.queues.SettleRecordsCall.Settlement;
 import io.millrace.formats.RecordFields;
 import io.millrace.protocol.records.FetchedBatches;
 import io.millrace.queues.delivery.Acknowledgement;
-import io.millrace.queues.requests.SettleRecordsOperation.Settlement;
 import io.millrace.security.admission.OverBudgetException;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -1,6 +1,6 @@
 package io.millrace.rest.queue;
 
-import io.millrace.queues.requests.SettleRecordsOperation.Settlement;
+import io.millrace.api.queues.SettleRecordsCall.Settlement;
 import io.millrace.rest.poll.TokenText;
 import java.util.Optional;
 import org.apache.kafka.common.Uuid;

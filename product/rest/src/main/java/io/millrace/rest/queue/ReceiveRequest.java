@@ -2,12 +2,12 @@ package io.millrace.rest.queue;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.google.common.util.concurrent.RateLimiter;
+import io.millrace.api.queues.SettleRecordsCall;
+import io.millrace.api.queues.SettleRecordsCall.Settlement;
 import io.millrace.broker.api.Await;
 import io.millrace.broker.api.Futures;
 import io.millrace.http.HttpAnswer;
 import io.millrace.network.user.ThrottledException;
-import io.millrace.queues.requests.SettleRecordsOperation;
-import io.millrace.queues.requests.SettleRecordsOperation.Settlement;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import io.millrace.rest.poll.PollSteps;
@@ -186,9 +186,7 @@ final class ReceiveRequest implements PollSteps.Task {
             return CompletableFuture.completedFuture(null);
         }
         return call.requests()
-                .call(
-                        SettleRecordsOperation.TYPE,
-                        new SettleRecordsOperation.Request(leader, group, settlements, reason))
+                .call(SettleRecordsCall.TYPE, new SettleRecordsCall.Request(leader, group, settlements, reason))
                 .handle((_, failure) -> {
                     if (failure != null) {
                         LOG.debug("Cannot give back records of the group {}. Their locks will expire", group, failure);

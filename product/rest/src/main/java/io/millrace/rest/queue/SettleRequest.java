@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.queues.SettleRecordsCall;
 import io.millrace.broker.api.Futures;
 import io.millrace.formats.schema.BoundedJsonFactory;
 import io.millrace.http.HttpAnswer;
@@ -14,7 +15,6 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.queues.delivery.Acknowledgement;
 import io.millrace.queues.delivery.FailureReasons;
-import io.millrace.queues.requests.SettleRecordsOperation;
 import io.millrace.rest.RestCall;
 import io.millrace.rest.RestException;
 import java.io.IOException;
@@ -142,14 +142,14 @@ record SettleRequest(RestCall call, QueueMemberships memberships, byte type) {
 
     private CompletableFuture<Void> settleAt(
             int leader, List<Receipt> receipts, String reason, Map<Receipt, RestException> failures) {
-        var request = new SettleRecordsOperation.Request(
+        var request = new SettleRecordsCall.Request(
                 leader,
                 group(),
                 receipts.stream().map(receipt -> receipt.settlement(type)).toList(),
                 reason);
-        CompletableFuture<SettleRecordsOperation.Response> response = leader == PartitionImage.NO_LEADER
+        CompletableFuture<SettleRecordsCall.Response> response = leader == PartitionImage.NO_LEADER
                 ? CompletableFuture.failedFuture(Errors.LEADER_NOT_AVAILABLE.exception())
-                : call.untilFenced(leader, call.requests().call(SettleRecordsOperation.TYPE, request));
+                : call.untilFenced(leader, call.requests().call(SettleRecordsCall.TYPE, request));
         return response.thenAccept(results -> {
                     for (int i = 0; i < receipts.size(); i++) {
                         if (results.errors().get(i) != Errors.NONE) {

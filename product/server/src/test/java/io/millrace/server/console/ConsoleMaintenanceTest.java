@@ -1,6 +1,6 @@
 package io.millrace.server.console;
 
-import io.millrace.broker.admin.MaintenanceOperation;
+import io.millrace.api.admin.MaintenanceCall;
 import io.millrace.http.ConsoleClient;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.server.BrokerServer;
@@ -22,7 +22,7 @@ class ConsoleMaintenanceTest {
                         "bootstrap.servers",
                         "127.0.0.1:"
                                 + broker.addresses().values().iterator().next().getPort()))) {
-            admin.call(MaintenanceOperation.TYPE, new MaintenanceOperation.Request(broker.brokerId(), true));
+            admin.call(MaintenanceCall.TYPE, new MaintenanceCall.Request(broker.brokerId(), true));
 
             ConsoleClient console = ConsoleBrokers.client(http, "http", broker);
             console.awaitText("overview", "is in maintenance since");

@@ -3,7 +3,7 @@ package io.millrace.server.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.insight.activity.UnknownLogRow;
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.quorum.witness.StandaloneRecovery;
 import io.millrace.server.BrokerConfig;
 import io.millrace.server.BrokerServer;

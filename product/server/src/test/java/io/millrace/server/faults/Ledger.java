@@ -3,15 +3,15 @@ package io.millrace.server.faults;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.admin.AdoptOperation;
-import io.millrace.admin.DiscardOperation;
-import io.millrace.admin.GiveUpOperation;
-import io.millrace.insight.activity.ActivityQuery;
-import io.millrace.insight.activity.DamageRow;
-import io.millrace.insight.activity.ReportOperation;
-import io.millrace.insight.activity.UnknownLogRow;
-import io.millrace.insight.activity.VerifyOperation;
-import io.millrace.insight.activity.VerifyRow;
+import io.millrace.api.admin.AdoptCall;
+import io.millrace.api.admin.DiscardCall;
+import io.millrace.api.admin.GiveUpCall;
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.DamageRow;
+import io.millrace.api.report.ReportCall;
+import io.millrace.api.report.UnknownLogRow;
+import io.millrace.api.report.VerifyCall;
+import io.millrace.api.report.VerifyRow;
 import io.millrace.protocol.operation.OperationClient;
 import io.millrace.server.BrokerServer;
 import java.time.Duration;
@@ -191,15 +191,15 @@ final class Ledger implements AutoCloseable {
 
     /** Checks all logs as {@code millrace cluster verify} does. */
     List<DamageRow> damage() throws Exception {
-        var check = new VerifyOperation.Request(1, Integer.MAX_VALUE, "");
+        var check = new VerifyCall.Request(1, Integer.MAX_VALUE, "");
         await().atMost(TIMEOUT)
-                .until(() -> operations.call(VerifyOperation.Target.LOGS.type(), check).rows().stream()
+                .until(() -> operations.call(VerifyCall.Target.LOGS.type(), check).rows().stream()
                         .allMatch(VerifyRow::finished));
         return report(ActivityQuery.Subject.DAMAGE, "", DamageRow.class);
     }
 
     <R extends Record> List<R> report(ActivityQuery.Subject subject, String argument, Class<R> type) throws Exception {
-        return ReportOperation.read(operations, subject, argument, type).rows();
+        return ReportCall.read(operations, subject, argument, type).rows();
     }
 
     List<UnknownLogRow> unknownLogs() throws Exception {
@@ -210,8 +210,8 @@ final class Ledger implements AutoCloseable {
     void giveUpAllDamage() {
         for (DamageRow row : await().atMost(TIMEOUT).until(this::damage, rows -> !rows.isEmpty())) {
             operations.call(
-                    GiveUpOperation.TYPE,
-                    new GiveUpOperation.Request(
+                    GiveUpCall.TYPE,
+                    new GiveUpCall.Request(
                             row.broker(),
                             row.topic(),
                             row.partition(),
@@ -230,11 +230,11 @@ final class Ledger implements AutoCloseable {
     }
 
     void adopt(String topicId, String name, int partitions) {
-        operations.call(AdoptOperation.TYPE, new AdoptOperation.Request(topicId, name, partitions, false));
+        operations.call(AdoptCall.TYPE, new AdoptCall.Request(topicId, name, partitions, false));
     }
 
     void discard(String topicId) {
-        operations.call(DiscardOperation.TYPE, new DiscardOperation.Request(0, topicId));
+        operations.call(DiscardCall.TYPE, new DiscardCall.Request(0, topicId));
     }
 
     @Override

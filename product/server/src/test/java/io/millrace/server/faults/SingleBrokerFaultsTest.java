@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import io.millrace.insight.activity.ActivityQuery;
-import io.millrace.insight.activity.ActivityRows.DiskRow;
-import io.millrace.insight.activity.UnknownLogRow;
+import io.millrace.api.report.ActivityQuery;
+import io.millrace.api.report.ActivityRows.DiskRow;
+import io.millrace.api.report.UnknownLogRow;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.MetadataCommand.DeleteTopic;

@@ -1,5 +1,7 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.CopyProgress;
+import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.coordinator.share.ShareStateStore;
 import io.millrace.metadata.ClusterImage;
@@ -20,8 +22,6 @@ import io.millrace.migration.cluster.StoppedTopics;
 import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionWorkers;
-import io.millrace.standby.operation.CopyProgress;
-import io.millrace.standby.operation.DescribePrimaryOperation;
 import io.millrace.standby.operation.LinkSettings;
 import java.util.Collection;
 import java.util.HashMap;
@@ -127,12 +127,12 @@ final class Clusters implements AutoCloseable {
     }
 
     /** @throws MigrationException if it is another cluster */
-    DescribePrimaryOperation.Primary describePrimary(boolean withDetails) {
+    DescribePrimaryCall.Primary describePrimary(boolean withDetails) {
         var described = primary()
                 .admin()
                 .call(
-                        DescribePrimaryOperation.TYPE,
-                        new DescribePrimaryOperation.Request(
+                        DescribePrimaryCall.TYPE,
+                        new DescribePrimaryCall.Request(
                                 withDetails, ownId(), withDetails && progress().count() == 0));
         if (!described.clusterId().equals(link.primaryId())) {
             throw new MigrationException(link.primaryAddress() + " is now the cluster " + described.clusterId()

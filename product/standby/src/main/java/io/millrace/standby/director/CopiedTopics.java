@@ -1,5 +1,7 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.api.standby.DescribePrimaryCall.Source;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.StandbyMarks;
@@ -20,8 +22,6 @@ import io.millrace.migration.cluster.TopicSelection;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.protocol.standby.StandbyStatus;
 import io.millrace.standby.operation.DescribePrimaryOperation;
-import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
-import io.millrace.standby.operation.DescribePrimaryOperation.Source;
 import io.millrace.system.Amounts;
 import java.util.HashMap;
 import java.util.List;

@@ -1,11 +1,11 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.restore.TakeCutCall;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.TopicImage;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.protocol.ErrorMapping;
-import io.millrace.restore.TakeCutOperation;
-import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -37,7 +37,7 @@ final class CutRequest {
      * @param stable the primary's last stable offsets before the cut, which has the markers of all earlier records
      * @param timeMs the time of day of the request
      */
-    record Taken(TakeCutOperation.Cut cut, Map<String, Uuid> topicIds, Map<TopicPartition, Long> stable, long timeMs) {}
+    record Taken(TakeCutCall.Cut cut, Map<String, Uuid> topicIds, Map<TopicPartition, Long> stable, long timeMs) {}
 
     CutRequest(Clusters clusters) {
         this.clusters = clusters;
@@ -67,7 +67,7 @@ final class CutRequest {
 
     private CompletableFuture<Taken> start(List<TopicImage> copies, Primary primary) {
         long timeMs = clusters.metadata.clock().millis();
-        var request = new TakeCutOperation.Request(copies.stream()
+        var request = new TakeCutCall.Request(copies.stream()
                 .map(topic -> Objects.requireNonNull(primary.topics().get(topic.name()))
                         .id())
                 .toList());
@@ -77,7 +77,7 @@ final class CutRequest {
                 () -> {
                     Map<TopicPartition, Long> stable =
                             Clusters.ends(source, Clusters.partitions(copies), IsolationLevel.READ_COMMITTED);
-                    return new Taken(source.admin().call(TakeCutOperation.TYPE, request), topicIds, stable, timeMs);
+                    return new Taken(source.admin().call(TakeCutCall.TYPE, request), topicIds, stable, timeMs);
                 },
                 Thread.ofPlatform().daemon().name("standby-cut")::start);
     }

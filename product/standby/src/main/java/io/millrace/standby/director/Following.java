@@ -1,6 +1,9 @@
 package io.millrace.standby.director;
 
 import com.google.common.collect.Maps;
+import io.millrace.api.restore.TakeCutCall;
+import io.millrace.api.standby.CopyProgress;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CopyNote;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -16,10 +19,7 @@ import io.millrace.migration.schemas.ClusterSchemas;
 import io.millrace.migration.schemas.SchemaImport;
 import io.millrace.protocol.operation.OperationType;
 import io.millrace.protocol.standby.StandbyStatus;
-import io.millrace.restore.TakeCutOperation;
 import io.millrace.standby.director.CutRequest.Taken;
-import io.millrace.standby.operation.CopyProgress;
-import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -201,7 +201,7 @@ final class Following {
                         group.positions().stream()
                                 .filter(position -> ends.containsKey(position.partition()))
                                 .collect(Collectors.toMap(
-                                        TakeCutOperation.Position::partition,
+                                        TakeCutCall.Position::partition,
                                         position -> new OffsetAndMetadata(position.offset(), position.metadata())))))
                 .filter(group -> !group.offsets().isEmpty())
                 .toList();

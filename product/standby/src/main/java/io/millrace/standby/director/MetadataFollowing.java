@@ -1,13 +1,13 @@
 package io.millrace.standby.director;
 
 import com.google.common.hash.Hashing;
+import io.millrace.api.standby.CopyProgress;
+import io.millrace.api.standby.DescribePrimaryCall.Credential;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.cluster.ClusterPolicies;
-import io.millrace.standby.operation.CopyProgress;
 import io.millrace.standby.operation.CountCopyOperation;
-import io.millrace.standby.operation.DescribePrimaryOperation.Credential;
-import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;

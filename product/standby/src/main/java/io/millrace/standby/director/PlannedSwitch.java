@@ -1,5 +1,6 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.CreateStandbyCall;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.StandbyMarks;
 import io.millrace.metadata.TopicImage;
@@ -7,7 +8,6 @@ import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.AdminResponses;
-import io.millrace.standby.operation.CreateStandbyOperation;
 import io.millrace.standby.operation.PromoteStandbyOperation;
 import java.util.List;
 import java.util.Map;
@@ -48,8 +48,8 @@ final class PlannedSwitch {
             clusters.primary()
                     .admin()
                     .call(
-                            CreateStandbyOperation.TYPE,
-                            new CreateStandbyOperation.Request(
+                            CreateStandbyCall.TYPE,
+                            new CreateStandbyCall.Request(
                                     link.reversed(clusters.ownId(), clusters.ownSettings()),
                                     List.copyOf(sourceIds),
                                     List.of()));

@@ -1,6 +1,8 @@
 package io.millrace.standby.director;
 
 import com.google.common.collect.Maps;
+import io.millrace.api.standby.DescribePrimaryCall.Credential;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.InternalTopics;
@@ -10,8 +12,6 @@ import io.millrace.migration.cluster.ClusterPolicies;
 import io.millrace.migration.cluster.ClusterSnapshot;
 import io.millrace.migration.cluster.PolicyReader;
 import io.millrace.migration.records.ClusterLogs;
-import io.millrace.standby.operation.DescribePrimaryOperation.Credential;
-import io.millrace.standby.operation.DescribePrimaryOperation.Primary;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

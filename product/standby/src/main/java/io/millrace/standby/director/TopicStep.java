@@ -1,7 +1,7 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.DescribePrimaryCall;
 import io.millrace.metadata.standby.CopyMark;
-import io.millrace.standby.operation.DescribePrimaryOperation;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -21,7 +21,7 @@ sealed interface TopicStep {
      *
      * @param mayTruncate whether the operator has asked for a rewind
      */
-    static TopicStep of(Local local, DescribePrimaryOperation.Source source, boolean mayTruncate) {
+    static TopicStep of(Local local, DescribePrimaryCall.Source source, boolean mayTruncate) {
         boolean isFormerPrimary = source.promotedFrom().equals(local.id());
         List<Long> shared = IntStream.range(0, local.ends().size())
                 .mapToObj(index -> source.sharedEnd(local.id(), index))

@@ -1,9 +1,9 @@
 package io.millrace.standby.director;
 
+import io.millrace.api.standby.DescribePrimaryCall.Credential;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.standby.operation.DescribePrimaryOperation;
-import io.millrace.standby.operation.DescribePrimaryOperation.Credential;
 import io.millrace.standby.operation.LinkSettings;
 import java.util.List;
 import java.util.Set;

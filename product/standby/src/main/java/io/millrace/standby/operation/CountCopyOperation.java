@@ -1,5 +1,6 @@
 package io.millrace.standby.operation;
 
+import io.millrace.api.standby.CopyProgress;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;

@@ -1,5 +1,10 @@
 package io.millrace.standby.operation;
 
+import io.millrace.api.standby.CopyProgress;
+import io.millrace.api.standby.CreateStandbyCall;
+import io.millrace.api.standby.CreateStandbyCall.Request;
+import io.millrace.api.standby.CreateStandbyCall.Setting;
+import io.millrace.api.standby.CreateStandbyCall.Settings;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -22,29 +27,10 @@ import org.apache.kafka.common.errors.InvalidRequestException;
 import org.apache.kafka.common.errors.PolicyViolationException;
 
 /** Makes this cluster a standby, or replaces the settings of its link. */
-public record CreateStandbyOperation(MetadataLog metadata)
-        implements Operation<CreateStandbyOperation.Request, CreateStandbyOperation.Settings> {
-    public static final OperationType<Request, Settings> TYPE =
-            OperationType.json("CreateStandby", Request.class, Settings.class);
-
-    /**
-     * @param heldTopicIds topics that take no more records from now on, because their copies are about to be promoted
-     * @param omitted what stays as it is if there is a link already
-     */
-    public record Request(StandbyLink link, List<String> heldTopicIds, List<Setting> omitted) {}
-
-    public enum Setting {
-        INCLUDED,
-        EXCLUDED,
-        KEEP
-    }
-
-    /** The settings of the link after the change. */
-    public record Settings(List<String> included, List<String> excluded, long keepMs) {}
-
+public record CreateStandbyOperation(MetadataLog metadata) implements Operation<Request, CreateStandbyCall.Settings> {
     @Override
     public OperationType<Request, Settings> type() {
-        return TYPE;
+        return CreateStandbyCall.TYPE;
     }
 
     @Override

@@ -1,5 +1,11 @@
 package io.millrace.standby.operation;
 
+import io.millrace.api.standby.CopyProgress;
+import io.millrace.api.standby.DescribePrimaryCall;
+import io.millrace.api.standby.DescribePrimaryCall.Credential;
+import io.millrace.api.standby.DescribePrimaryCall.Primary;
+import io.millrace.api.standby.DescribePrimaryCall.Request;
+import io.millrace.api.standby.DescribePrimaryCall.Source;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
@@ -8,7 +14,6 @@ import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.StandbyMarks;
-import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
@@ -16,75 +21,18 @@ import io.millrace.protocol.operation.OperationType;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.ScramMechanism;
 import org.apache.kafka.common.acl.AclOperation;
 
 /** Tells a standby what Kafka's protocol does not: promotions, leader epochs, and the hashes of passwords. */
 public record DescribePrimaryOperation(MetadataLog metadata)
-        implements Operation<DescribePrimaryOperation.Request, DescribePrimaryOperation.Primary> {
-    public static final OperationType<Request, Primary> TYPE =
-            OperationType.json("DescribePrimary", Request.class, Primary.class);
-
-    /**
-     * @param withDetails whether the response has users and the offsets of promotions
-     * @param standbyId the id of the cluster that asks
-     * @param withProgress whether the response says what this cluster has once copied from that one
-     */
-    public record Request(boolean withDetails, String standbyId, boolean withProgress) {
-        public static final Request OF_COMMAND = new Request(true, "", false);
-    }
-
-    /**
-     * @param standbyOf the id of this cluster's own primary, or empty
-     * @param count see {@link CountCopyOperation}
-     * @param settings a hash of the configuration of topics, groups and brokers
-     * @param progress of this cluster, when it was the standby of the one that asks
-     */
-    public record Primary(
-            String clusterId,
-            String standbyOf,
-            Map<String, Source> topics,
-            List<Credential> users,
-            long count,
-            long settings,
-            Optional<CopyProgress> progress) {}
-
-    /**
-     * A topic of the primary.
-     *
-     * @param promotedFrom the id of the topic that it has copied, or empty
-     * @param promotedAt the offsets up to which the two are equal
-     */
-    public record Source(String id, int partitions, int leaderEpoch, String promotedFrom, List<Long> promotedAt) {
-        /** Returns the offset up to which a partition of another cluster's topic has the same records. */
-        public long sharedEnd(String otherId, int partition) {
-            return promotedFrom.equals(otherId) && partition < promotedAt.size() ? promotedAt.get(partition) : 0;
-        }
-    }
-
-    /** The byte arrays of a {@link StoredScramCredential} are in Base64. */
-    public record Credential(
-            String user, ScramMechanism mechanism, int iterations, String salt, String storedKey, String serverKey) {
-        public StoredScramCredential stored() {
-            Base64.Decoder base64 = Base64.getDecoder();
-            return new StoredScramCredential(
-                    iterations, base64.decode(salt), base64.decode(storedKey), base64.decode(serverKey));
-        }
-
-        @Override
-        public String toString() {
-            return user + ' ' + mechanism;
-        }
-    }
-
+        implements Operation<Request, DescribePrimaryCall.Primary> {
     @Override
     public OperationType<Request, Primary> type() {
-        return TYPE;
+        return DescribePrimaryCall.TYPE;
     }
 
     @Override

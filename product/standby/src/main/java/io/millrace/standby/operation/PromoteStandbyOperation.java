@@ -1,5 +1,7 @@
 package io.millrace.standby.operation;
 
+import io.millrace.api.standby.PromoteStandbyCall;
+import io.millrace.api.standby.PromoteStandbyCall.Request;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -21,17 +23,10 @@ import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.InvalidRequestException;
 
 /** Begins a promotion. The director carries it out, also after a restart. */
-public record PromoteStandbyOperation(MetadataLog metadata)
-        implements Operation<PromoteStandbyOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE =
-            OperationType.json("PromoteStandby", Request.class, Empty.class);
-
-    /** @param isForced whether it goes on without the primary */
-    public record Request(boolean isForced) {}
-
+public record PromoteStandbyOperation(MetadataLog metadata) implements Operation<Request, Empty> {
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return PromoteStandbyCall.TYPE;
     }
 
     @Override

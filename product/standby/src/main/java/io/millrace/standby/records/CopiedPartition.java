@@ -1,5 +1,6 @@
 package io.millrace.standby.records;
 
+import io.millrace.api.standby.CopyProgress;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CopyNote;
 import io.millrace.metadata.MetadataCommand;
@@ -17,7 +18,6 @@ import io.millrace.replication.follower.ReplicaId;
 import io.millrace.replication.partition.FollowerPosition;
 import io.millrace.replication.partition.Partition;
 import io.millrace.replication.partition.PartitionAppend;
-import io.millrace.standby.operation.CopyProgress;
 import io.millrace.storage.LogAppend;
 import io.millrace.storage.LogPosition;
 import io.millrace.storage.LogSlice;

@@ -2,8 +2,8 @@ package io.millrace.standby.director;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.standby.DescribePrimaryCall.Source;
 import io.millrace.metadata.standby.CopyMark;
-import io.millrace.standby.operation.DescribePrimaryOperation.Source;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

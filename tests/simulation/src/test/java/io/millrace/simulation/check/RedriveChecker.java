@@ -1,6 +1,6 @@
 package io.millrace.simulation.check;
 
-import io.millrace.queues.delivery.Redrive.Letter;
+import io.millrace.api.queues.ListDeadLettersCall.Letter;
 import io.millrace.simulation.runtime.Timeline;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,5 +1,6 @@
 package io.millrace.simulation.client;
 
+import io.millrace.api.queues.ListDeadLettersCall;
 import io.millrace.queues.delivery.Redrive;
 import io.millrace.simulation.check.RedriveChecker;
 import io.millrace.simulation.cluster.Broker;
@@ -46,13 +47,15 @@ final class ShareRedriver {
         start();
         int leader = client.leader(partition).id();
         Broker broker = leader < 0 ? null : client.cluster().hosts().get(leader).broker();
-        List<Redrive.Letter> letters = client.cluster().deadLetters().letters().stream()
+        List<ListDeadLettersCall.Letter> letters = client.cluster().deadLetters().letters().stream()
                 .filter(letter -> letter.partition() == partition)
-                .map(letter -> new Redrive.Letter(letter.position(), letter.offset()))
+                .map(letter -> new ListDeadLettersCall.Letter(letter.position(), letter.offset()))
                 .toList();
         if (broker != null && !letters.isEmpty()) {
             checker.onSent(letters);
-            var existing = letters.stream().map(Redrive.Letter::recordOffset).collect(Collectors.toSet());
+            var existing = letters.stream()
+                    .map(ListDeadLettersCall.Letter::recordOffset)
+                    .collect(Collectors.toSet());
             var redrive = new Redrive(WorkloadTopics.topicId(WorkloadTopics.DEAD_LETTERS), 0, letters, existing, false);
             broker.redrive(ShareWorkload.GROUP, partition, redrive, counts -> {
                 client.cluster().trace().add("%s has sent %s to broker %d: %s", client.name(), letters, leader, counts);

@@ -1,5 +1,7 @@
 package io.millrace.broker.api.topics;
 
+import io.millrace.api.admin.ReassignCall;
+import io.millrace.api.admin.ReassignCall.Request;
 import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
@@ -21,18 +23,12 @@ import org.apache.kafka.common.protocol.Errors;
  * Starts reassignments that a command has planned. Unlike AlterPartitionReassignments it pins nothing, because the user has not chosen the
  * brokers. It skips partitions that no longer exist.
  */
-public record ReassignOperation(MetadataLog metadata) implements Operation<ReassignOperation.Request, Empty> {
-    public static final OperationType<Request, Empty> TYPE = OperationType.json("Reassign", Request.class, Empty.class);
-
+public record ReassignOperation(MetadataLog metadata) implements Operation<Request, Empty> {
     private static final int TIMEOUT_MS = 30_000;
-
-    public record Request(List<Target> targets) {}
-
-    public record Target(String topic, int partition, List<Integer> replicas) {}
 
     @Override
     public OperationType<Request, Empty> type() {
-        return TYPE;
+        return ReassignCall.TYPE;
     }
 
     @Override

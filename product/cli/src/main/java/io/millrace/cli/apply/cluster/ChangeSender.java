@@ -3,6 +3,8 @@ package io.millrace.cli.apply.cluster;
 import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.api.connector.ConnectorChange;
+import io.millrace.api.report.ActivityQuery.Subject;
+import io.millrace.api.report.DeletedTopicRow;
 import io.millrace.cli.apply.plan.Change;
 import io.millrace.cli.apply.plan.ChangeRequest;
 import io.millrace.cli.apply.plan.Resources;
@@ -15,8 +17,6 @@ import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.user.PasswordRequests;
 import io.millrace.formats.registry.RegistryClient;
 import io.millrace.formats.registry.SchemaSource;
-import io.millrace.insight.activity.ActivityQuery.Subject;
-import io.millrace.insight.activity.DeletedTopicRow;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.admin.Pieces;

@@ -2,7 +2,7 @@ package io.millrace.cli.apply.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
-import io.millrace.admin.DescribeLoginOperation;
+import io.millrace.api.admin.DescribeLoginCall;
 import io.millrace.api.connector.ConnectorComparison;
 import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.connector.ConnectorVerdict;
@@ -197,9 +197,9 @@ public final class ClusterStateReader {
     }
 
     private ClusterTraits.Logins logins(Optional<String> own, boolean mayReadConfig, Optional<String> uncompared) {
-        String host = own.flatMap(_ ->
-                        ClusterAdmin.operations(admin).find(DescribeLoginOperation.TYPE, new OperationType.Empty()))
-                .map(DescribeLoginOperation.Login::host)
+        String host = own.flatMap(
+                        _ -> ClusterAdmin.operations(admin).find(DescribeLoginCall.TYPE, new OperationType.Empty()))
+                .map(DescribeLoginCall.Login::host)
                 .orElse(ClusterTraits.Logins.ANY_HOST);
         return new ClusterTraits.Logins(own, host, mayReadConfig ? SuperUsers.of(admin) : Set.of(), uncompared);
     }

@@ -2,9 +2,9 @@ package io.millrace.cli.apply.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
-import io.millrace.admin.CheckPasswordsOperation;
-import io.millrace.admin.CheckPasswordsOperation.Candidate;
-import io.millrace.admin.CheckPasswordsOperation.Result;
+import io.millrace.api.admin.CheckPasswordsCall;
+import io.millrace.api.admin.CheckPasswordsCall.Candidate;
+import io.millrace.api.admin.CheckPasswordsCall.Result;
 import io.millrace.cli.apply.plan.Resources;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.records.ClusterAdmin;
@@ -66,9 +66,9 @@ record UserStateReader(Admin admin, Resources wanted, Resources found) {
     }
 
     private List<Result> check(List<Candidate> candidates) {
-        return Pieces.of(candidates, each -> each.user().length(), CheckPasswordsOperation.CANDIDATES_MAX).stream()
+        return Pieces.of(candidates, each -> each.user().length(), CheckPasswordsCall.CANDIDATES_MAX).stream()
                 .flatMap(piece -> ClusterAdmin.operations(admin)
-                        .call(CheckPasswordsOperation.TYPE, new CheckPasswordsOperation.Request(piece))
+                        .call(CheckPasswordsCall.TYPE, new CheckPasswordsCall.Request(piece))
                         .results()
                         .stream())
                 .toList();

@@ -1,0 +1,28 @@
+package io.millrace.api.standby;
+
+import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.protocol.operation.OperationType;
+import java.util.List;
+
+/** Makes this cluster a standby, or replaces the settings of its link. */
+public final class CreateStandbyCall {
+    public static final OperationType<Request, Settings> TYPE =
+            OperationType.json("CreateStandby", Request.class, Settings.class);
+
+    /**
+     * @param heldTopicIds topics that take no more records from now on, because their copies are about to be promoted
+     * @param omitted what stays as it is if there is a link already
+     */
+    public record Request(StandbyLink link, List<String> heldTopicIds, List<Setting> omitted) {}
+
+    public enum Setting {
+        INCLUDED,
+        EXCLUDED,
+        KEEP
+    }
+
+    /** The settings of the link after the change. */
+    public record Settings(List<String> included, List<String> excluded, long keepMs) {}
+
+    private CreateStandbyCall() {}
+}

@@ -1,0 +1,69 @@
+package io.millrace.api.standby;
+
+import io.millrace.metadata.StoredScramCredential;
+import io.millrace.protocol.operation.OperationType;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.clients.admin.ScramMechanism;
+
+/** Tells a standby what Kafka's protocol does not: promotions, leader epochs, and the hashes of passwords. */
+public final class DescribePrimaryCall {
+    public static final OperationType<Request, Primary> TYPE =
+            OperationType.json("DescribePrimary", Request.class, Primary.class);
+
+    /**
+     * @param withDetails whether the response has users and the offsets of promotions
+     * @param standbyId the id of the cluster that asks
+     * @param withProgress whether the response says what this cluster has once copied from that one
+     */
+    public record Request(boolean withDetails, String standbyId, boolean withProgress) {
+        public static final Request OF_COMMAND = new Request(true, "", false);
+    }
+
+    /**
+     * @param standbyOf the id of this cluster's own primary, or empty
+     * @param count raised before each copy of its metadata, so a lower one shows that it has started from older disks
+     * @param settings a hash of the configuration of topics, groups and brokers
+     * @param progress of this cluster, when it was the standby of the one that asks
+     */
+    public record Primary(
+            String clusterId,
+            String standbyOf,
+            Map<String, Source> topics,
+            List<Credential> users,
+            long count,
+            long settings,
+            Optional<CopyProgress> progress) {}
+
+    /**
+     * A topic of the primary.
+     *
+     * @param promotedFrom the id of the topic that it has copied, or empty
+     * @param promotedAt the offsets up to which the two are equal
+     */
+    public record Source(String id, int partitions, int leaderEpoch, String promotedFrom, List<Long> promotedAt) {
+        /** Returns the offset up to which a partition of another cluster's topic has the same records. */
+        public long sharedEnd(String otherId, int partition) {
+            return promotedFrom.equals(otherId) && partition < promotedAt.size() ? promotedAt.get(partition) : 0;
+        }
+    }
+
+    /** The byte arrays of a {@link StoredScramCredential} are in Base64. */
+    public record Credential(
+            String user, ScramMechanism mechanism, int iterations, String salt, String storedKey, String serverKey) {
+        public StoredScramCredential stored() {
+            Base64.Decoder base64 = Base64.getDecoder();
+            return new StoredScramCredential(
+                    iterations, base64.decode(salt), base64.decode(storedKey), base64.decode(serverKey));
+        }
+
+        @Override
+        public String toString() {
+            return user + ' ' + mechanism;
+        }
+    }
+
+    private DescribePrimaryCall() {}
+}

@@ -66,7 +66,7 @@ class LayersTest {
             entry("server", List.of("console", "rest", "registry", "monitoring", "standby", "teams")),
             entry("standby", List.of("restore", "migration")),
             entry("migration", List.of("api", "remote", "formats")),
-            entry("sql", List.of("protocol", "formats")),
+            entry("sql", List.of("migration")),
             entry("connect", List.of("monitoring", "migration")),
             entry("cli", List.of("server", "migration", "sql", "connect")));
 

@@ -6,6 +6,7 @@ import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.CommandErrors;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.cli.topic.DeletedTopicsClient;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.RequestRetries;
 import java.time.Duration;
 import java.util.List;
@@ -71,13 +72,12 @@ record BenchTopic(Admin admin, BootstrapServers brokers, String name, Duration f
     /** Waits until each partition has a leader that responds. */
     Map<Integer, Long> endOffsets() {
         return RequestRetries.call(failoverTimeout, () -> {
-            Map<TopicPartition, OffsetSpec> asked = partitions().stream()
-                    .collect(Collectors.toMap(
-                            each -> new TopicPartition(name, each.partition()), _ -> OffsetSpec.latest()));
-            return AdminCommand.await(admin.listOffsets(asked).all()).entrySet().stream()
-                    .collect(Collectors.toMap(
-                            each -> each.getKey().partition(),
-                            each -> each.getValue().offset()));
+            List<TopicPartition> asked = partitions().stream()
+                    .map(each -> new TopicPartition(name, each.partition()))
+                    .toList();
+            return new OffsetReader(admin)
+                    .list(asked, OffsetSpec.latest()).entrySet().stream()
+                            .collect(Collectors.toMap(each -> each.getKey().partition(), Map.Entry::getValue));
         });
     }
 

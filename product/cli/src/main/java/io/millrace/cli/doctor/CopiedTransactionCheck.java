@@ -5,17 +5,15 @@ import static io.millrace.migration.admin.AdminResponses.await;
 import io.millrace.insight.verdict.ClusterFacts;
 import io.millrace.insight.verdict.ClusterFacts.PartitionFacts;
 import io.millrace.insight.verdict.Diagnosis;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.protocol.RecordImport;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -59,14 +57,11 @@ final class CopiedTransactionCheck {
 
     /** Returns the partitions with any open transaction. The producers of all partitions would make a large response. */
     private static List<TopicPartition> unstable(Admin admin, List<TopicPartition> partitions) {
-        Map<TopicPartition, OffsetSpec> latest =
-                partitions.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest()));
-        var stable = await(admin.listOffsets(latest, new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
-                .all());
-        var ends = await(admin.listOffsets(latest).all());
+        var reader = new OffsetReader(admin);
+        var stable = reader.list(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+        var ends = reader.list(partitions, OffsetSpec.latest());
         return partitions.stream()
-                .filter(each -> Objects.requireNonNull(stable.get(each)).offset()
-                        < Objects.requireNonNull(ends.get(each)).offset())
+                .filter(each -> Objects.requireNonNull(stable.get(each)) < Objects.requireNonNull(ends.get(each)))
                 .toList();
     }
 

@@ -6,6 +6,7 @@ import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.insight.verdict.GroupFacts;
 import io.millrace.insight.verdict.GroupFacts.GroupMember;
+import io.millrace.migration.admin.OffsetReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.admin.StreamsGroupDescription;
 import org.apache.kafka.clients.admin.StreamsGroupMemberDescription;
@@ -85,12 +85,10 @@ record ExaminedGroup(String id, GroupFacts facts) {
 
     /** Reads the committed offsets, or the start offsets of a share group. */
     Map<TopicPartition, Long> offsets(Admin admin) {
-        if (facts.type() == GroupType.SHARE) {
-            var listed = admin.listShareGroupOffsets(Map.of(id, new ListShareGroupOffsetsSpec()));
-            return present(await(listed.partitionsToOffsetInfo(id)), SharePartitionOffsetInfo::startOffset);
-        }
-        return present(
-                await(admin.listConsumerGroupOffsets(id).partitionsToOffsetAndMetadata()), OffsetAndMetadata::offset);
+        var reader = new OffsetReader(admin);
+        return facts.type() == GroupType.SHARE
+                ? present(reader.shareStates(id), SharePartitionOffsetInfo::startOffset)
+                : present(reader.committed(id), OffsetAndMetadata::offset);
     }
 
     private static <T> Map<TopicPartition, Long> present(Map<TopicPartition, T> listed, Function<T, Long> offset) {

@@ -50,7 +50,7 @@ record GroupObserver(Admin admin, ExaminedGroup group, Consumer<String> progress
             pause(time);
             known = compare(ranges, reported, before, group.offsets(admin));
         }
-        Map<TopicPartition, Long> stable = logs.list(OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+        Map<TopicPartition, Long> stable = logs.reader().list(led, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
         Map<TopicPartition, ShareWaits> waits = group.facts().type() == GroupType.SHARE
                 ? AdminCommand.operations(admin)
                         .find(ShareCounts.TYPE, new ShareCounts.Request(group.id(), List.copyOf(led)))

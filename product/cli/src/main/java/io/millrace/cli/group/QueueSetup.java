@@ -1,22 +1,19 @@
 package io.millrace.cli.group;
 
-import static io.millrace.cli.command.AdminCommand.await;
-
 import io.millrace.api.queues.StartQueueCall;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.insight.verdict.QueueRetention.TopicLimits;
 import io.millrace.metadata.config.keys.GroupConfigs;
 import io.millrace.metadata.config.keys.GroupConfigs.Queues;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.RequestRetries;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.ApiException;
 import org.apache.kafka.common.internals.Topic;
@@ -85,15 +82,13 @@ public final class QueueSetup {
     /** Lets the group know its topic, so that the backlog shows before the first worker. Returns a warning if that fails. */
     public static Optional<String> start(Admin admin, String group, String jobs, boolean isNew) {
         try {
-            awaitCoordinator(admin, group);
+            var reader = new OffsetReader(admin);
+            var _ = reader.shareStates(group); // waits for the coordinator
             Map<Integer, Long> starts = new HashMap<>();
             if (!isNew) {
-                Map<TopicPartition, OffsetSpec> earliest = new HashMap<>();
-                RequestRetries.call(() -> AdminCommand.describePartitions(admin, List.of(jobs)))
-                        .keySet()
-                        .forEach(id -> earliest.put(id, OffsetSpec.earliest()));
-                await(admin.listOffsets(earliest).all())
-                        .forEach((id, found) -> starts.put(id.partition(), found.offset()));
+                var partitions = RequestRetries.call(() -> AdminCommand.describePartitions(admin, List.of(jobs)));
+                reader.list(partitions.keySet(), OffsetSpec.earliest())
+                        .forEach((id, start) -> starts.put(id.partition(), start));
             }
             var _ = AdminCommand.operations(admin)
                     .call(StartQueueCall.TYPE, new StartQueueCall.Request(group, jobs, starts));
@@ -102,10 +97,5 @@ public final class QueueSetup {
             return Optional.of("The group shows the jobs of topic " + jobs
                     + " only after its first worker has connected: " + e.getMessage());
         }
-    }
-
-    private static void awaitCoordinator(Admin admin, String group) {
-        var _ = await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
-                .all());
     }
 }

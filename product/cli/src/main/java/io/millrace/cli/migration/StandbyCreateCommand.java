@@ -11,6 +11,7 @@ import io.millrace.cli.command.Confirmation;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.system.Amounts;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicListing;
 import org.apache.kafka.common.Node;
@@ -211,11 +211,10 @@ final class StandbyCreateCommand extends StandbySubcommand {
             }
         }
         Map<String, Long> surplus = new TreeMap<>();
-        AdminResponses.await(admin.listOffsets(shared.keySet().stream()
-                                .collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())))
-                        .all())
+        new OffsetReader(admin)
+                .list(shared.keySet(), OffsetSpec.latest())
                 .forEach((partition, end) -> surplus.merge(
-                        partition.topic(), Math.max(0, end.offset() - shared.getOrDefault(partition, 0L)), Long::sum));
+                        partition.topic(), Math.max(0, end - shared.getOrDefault(partition, 0L)), Long::sum));
         surplus.values().removeIf(records -> records == 0);
         if (!surplus.isEmpty()) {
             surplus.forEach((topic, records) ->

@@ -5,7 +5,7 @@ import static io.millrace.cli.command.AdminCommand.await;
 import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.cli.command.AdminCommand;
 import io.millrace.insight.lag.LeaderLogs.Range;
-import java.util.HashMap;
+import io.millrace.migration.admin.OffsetReader;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -16,9 +16,6 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -70,14 +67,13 @@ public record GroupLagReader(Admin admin, String group, boolean isShare) {
                     .forEach((id, info) ->
                             offsets.put(id, info == null ? null : new OffsetAndMetadata(info.startOffset())));
         } else {
-            offsets.putAll(await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()));
+            offsets.putAll(new OffsetReader(admin).committed(group));
         }
         return offsets;
     }
 
     private Map<TopicPartition, @Nullable SharePartitionOffsetInfo> shareOffsets() {
-        return await(admin.listShareGroupOffsets(Map.of(group, new ListShareGroupOffsetsSpec()))
-                .partitionsToOffsetInfo(group));
+        return new OffsetReader(admin).shareStates(group);
     }
 
     /**
@@ -106,7 +102,8 @@ public record GroupLagReader(Admin admin, String group, boolean isShare) {
         Map<TopicPartition, @Nullable OffsetAndMetadata> committed = offsets();
         Set<TopicPartition> partitions = new HashSet<>(assigned);
         partitions.addAll(committed.keySet());
-        Map<TopicPartition, Range> logs = ranges(withLeader(partitions, warnings));
+        var reader = new OffsetReader(admin).leavingOut(UnknownTopicOrPartitionException.class);
+        Map<TopicPartition, Range> logs = new LogOffsets(reader, withLeader(partitions, warnings)).ranges();
         for (TopicPartition id : partitions) {
             OffsetAndMetadata at = committed.get(id);
             Range log = logs.get(id);
@@ -135,21 +132,6 @@ public record GroupLagReader(Admin admin, String group, boolean isShare) {
                     "The lag is unknown in partitions without a leader: " + offline + ". Run 'millrace doctor'.");
         }
         return led;
-    }
-
-    private Map<TopicPartition, Range> ranges(Set<TopicPartition> partitions) {
-        ListOffsetsResult starts =
-                admin.listOffsets(partitions.stream().collect(Collectors.toMap(id -> id, _ -> OffsetSpec.earliest())));
-        ListOffsetsResult ends =
-                admin.listOffsets(partitions.stream().collect(Collectors.toMap(id -> id, _ -> OffsetSpec.latest())));
-        Map<TopicPartition, Range> ranges = new HashMap<>();
-        for (TopicPartition id : partitions) {
-            unlessDeleted(starts.partitionResult(id))
-                    .flatMap(start ->
-                            unlessDeleted(ends.partitionResult(id)).map(end -> new Range(start.offset(), end.offset())))
-                    .ifPresent(range -> ranges.put(id, range));
-        }
-        return ranges;
     }
 
     /** Empty if the topic was deleted after the group had committed offsets. */

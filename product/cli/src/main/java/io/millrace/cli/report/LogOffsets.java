@@ -1,29 +1,31 @@
 package io.millrace.cli.report;
 
-import static io.millrace.cli.command.AdminCommand.await;
-
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.record.TimeSearch;
 import io.millrace.insight.lag.LeaderLogs.Range;
 import io.millrace.insight.lag.StartPoint;
+import io.millrace.migration.admin.OffsetReader;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
-import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.TopicAuthorizationException;
 
-/** Lists offsets of some partitions. */
-public record LogOffsets(Admin admin, Collection<TopicPartition> partitions) {
+/** Finds the ranges of some partitions, and the offsets of a start point in them. */
+public record LogOffsets(OffsetReader reader, Collection<TopicPartition> partitions) {
+    public LogOffsets(Admin admin, Collection<TopicPartition> partitions) {
+        this(new OffsetReader(admin), partitions);
+    }
+
+    /** Reads the starts first, so that none is behind its end. */
     public Map<TopicPartition, Range> ranges() {
         Map<TopicPartition, Long> starts = list(OffsetSpec.earliest());
         Map<TopicPartition, Range> ranges = new HashMap<>();
-        list(OffsetSpec.latest()).forEach((id, end) -> ranges.put(id, new Range(starts.getOrDefault(id, 0L), end)));
+        reader.list(starts.keySet(), OffsetSpec.latest())
+                .forEach((id, end) -> ranges.put(id, new Range(starts.getOrDefault(id, 0L), end)));
         return ranges;
     }
 
@@ -48,14 +50,6 @@ public record LogOffsets(Admin admin, Collection<TopicPartition> partitions) {
     }
 
     public Map<TopicPartition, Long> list(OffsetSpec spec) {
-        return list(spec, IsolationLevel.READ_UNCOMMITTED);
-    }
-
-    public Map<TopicPartition, Long> list(OffsetSpec spec, IsolationLevel isolation) {
-        Map<TopicPartition, OffsetSpec> request = partitions.stream().collect(Collectors.toMap(id -> id, _ -> spec));
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        await(admin.listOffsets(request, new ListOffsetsOptions(isolation)).all())
-                .forEach((id, info) -> offsets.put(id, info.offset()));
-        return offsets;
+        return reader.list(partitions, spec);
     }
 }

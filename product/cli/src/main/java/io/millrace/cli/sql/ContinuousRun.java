@@ -1,7 +1,6 @@
 package io.millrace.cli.sql;
 
 import io.millrace.api.connector.SubmittedQuery;
-import io.millrace.cli.command.AdminCommand;
 import io.millrace.cli.command.CliException;
 import io.millrace.cli.command.ClientOptions;
 import io.millrace.cli.command.ExitCode;
@@ -13,6 +12,7 @@ import io.millrace.cli.record.TimeSearch;
 import io.millrace.formats.RecordDecoding;
 import io.millrace.insight.lag.StartPoint;
 import io.millrace.metadata.team.TeamLimits;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.continuous.ContinuousClients;
@@ -78,9 +78,7 @@ record ContinuousRun(
     private static void requireRoom(Admin admin, String group) {
         PrefixLimits.withoutRoom(admin, group, TeamLimits.GROUPS)
                 .or(() -> PrefixLimits.withoutRoom(admin, group, TeamLimits.TRANSACTIONAL_IDS))
-                .filter(_ -> AdminCommand.await(
-                                admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-                        .isEmpty())
+                .filter(_ -> new OffsetReader(admin).committed(group).isEmpty())
                 .ifPresent(reason -> {
                     throw CliException.failed("A new query needs a group and transactional ids. " + reason);
                 });

@@ -8,6 +8,7 @@ import io.millrace.api.report.ActivityQuery;
 import io.millrace.api.report.ActivityRows.LagRow;
 import io.millrace.api.report.ReportCall;
 import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.records.ClusterAdmin;
 import java.time.Duration;
 import java.util.List;
@@ -120,21 +121,15 @@ public final class GroupObservations {
 
     /** A report also lacks the group while its coordinator loads. */
     private boolean hasNoOffsets(String group, Predicate<String> isRead) {
-        return AdminResponses.await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
-                .keySet()
-                .stream()
-                .map(TopicPartition::topic)
-                .noneMatch(isRead);
+        return new OffsetReader(admin)
+                .committed(group).keySet().stream().map(TopicPartition::topic).noneMatch(isRead);
     }
 
     private long sum(List<TopicPartition> partitions, OffsetSpec spec) {
-        return AdminResponses.await(
-                        admin.listOffsets(partitions.stream().collect(Collectors.toMap(each -> each, _ -> spec)))
-                                .all())
-                .values()
-                .stream()
-                .mapToLong(found -> found.offset())
-                .sum();
+        return new OffsetReader(admin)
+                .list(partitions, spec).values().stream()
+                        .mapToLong(Long::longValue)
+                        .sum();
     }
 
     /** The brokers' lag leaves out transaction markers and aborted records, which a comparison of offsets would count for ever. */

@@ -1,8 +1,12 @@
 package io.millrace.migration.admin;
 
+import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /** Divides many items into requests. Brokers limit the size of a request and of a metadata change, and each request has a timeout. */
@@ -17,6 +21,17 @@ public final class Pieces {
     /** For items of a small, limited size. */
     public static <T> List<List<T>> of(Collection<T> items) {
         return of(items, _ -> 0);
+    }
+
+    /**
+     * Sends all pieces without waiting, and returns the answer for each item.
+     *
+     * @param request sends one piece, and returns the function that finds the answer for an item
+     */
+    static <T, R> Map<T, R> send(Collection<T> items, Function<List<T>, Function<T, R>> request) {
+        Map<T, R> answers = new LinkedHashMap<>();
+        of(items).forEach(piece -> answers.putAll(Maps.toMap(piece, request.apply(piece)::apply)));
+        return answers;
     }
 
     /** @param characters the length of the texts in an item */

@@ -2,16 +2,13 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
+import io.millrace.migration.admin.OffsetReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsResult;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -25,29 +22,20 @@ public record GroupPositions(String group, boolean share, Map<TopicPartition, Of
     /** Reads the offsets of groups of one kind. */
     static List<GroupPositions> read(Admin admin, List<String> groups, boolean share) {
         if (share) {
-            var result = listShareOffsets(admin, groups);
+            var result = new OffsetReader(admin).requestShareStates(groups);
             return groups.stream()
                     .map(group -> of(
-                            group,
-                            true,
-                            await(result.partitionsToOffsetInfo(group)),
-                            info -> new OffsetAndMetadata(info.startOffset())))
+                            group, true, await(result.get(group)), info -> new OffsetAndMetadata(info.startOffset())))
                     .toList();
         }
-        var result = admin.listConsumerGroupOffsets(
-                groups.stream().collect(Collectors.toMap(group -> group, _ -> new ListConsumerGroupOffsetsSpec())));
+        var result = new OffsetReader(admin).requestCommitted(groups);
         return groups.stream()
                 .map(group -> of(
                         group,
                         false,
-                        await(result.partitionsToOffsetAndMetadata(group)),
+                        await(result.get(group)),
                         committed -> new OffsetAndMetadata(committed.offset(), committed.metadata())))
                 .toList();
-    }
-
-    static ListShareGroupOffsetsResult listShareOffsets(Admin admin, List<String> groups) {
-        return admin.listShareGroupOffsets(
-                groups.stream().collect(Collectors.toMap(group -> group, _ -> new ListShareGroupOffsetsSpec())));
     }
 
     private static <T> GroupPositions of(

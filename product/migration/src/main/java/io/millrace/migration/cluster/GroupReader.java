@@ -2,6 +2,7 @@ package io.millrace.migration.cluster;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.Pieces;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -12,8 +13,6 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.SharePartitionOffsetInfo;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -83,21 +82,16 @@ record GroupReader(Admin admin, TransferWarnings warnings) {
     }
 
     private List<GroupPositions> shareGroups(List<String> groups, List<TopicPartition> partitions) {
-        Map<TopicPartition, ListOffsetsResultInfo> ends = new HashMap<>();
-        for (List<TopicPartition> piece : Pieces.of(partitions)) {
-            ends.putAll(await(admin.listOffsets(
-                            piece.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())),
-                            new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
-                    .all()));
-        }
-        var states = GroupPositions.listShareOffsets(admin, groups);
+        var reader = new OffsetReader(admin);
+        Map<TopicPartition, Long> ends = reader.list(partitions, OffsetSpec.latest(), IsolationLevel.READ_COMMITTED);
+        var states = reader.requestShareStates(groups);
         List<GroupPositions> positions = new ArrayList<>();
         for (String group : groups) {
             Map<TopicPartition, OffsetAndMetadata> starts = new HashMap<>();
-            await(states.partitionsToOffsetInfo(group)).forEach((partition, state) -> {
+            await(states.get(group)).forEach((partition, state) -> {
                 var end = ends.get(partition);
                 if (state != null && end != null) {
-                    starts.put(partition, new OffsetAndMetadata(shareStart(group, state, end.offset(), warnings)));
+                    starts.put(partition, new OffsetAndMetadata(shareStart(group, state, end, warnings)));
                 }
             });
             positions.add(new GroupPositions(group, true, starts));

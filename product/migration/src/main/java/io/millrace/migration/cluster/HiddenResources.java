@@ -3,6 +3,7 @@ package io.millrace.migration.cluster;
 import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.metadata.InternalTopics;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
 import io.millrace.migration.admin.VisibilityProbes;
@@ -25,6 +26,7 @@ import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.errors.UnsupportedVersionException;
 import org.apache.kafka.common.internals.Topic;
+import org.jspecify.annotations.Nullable;
 
 /** Reports it as an omission if the user of a source may not see all topics or groups. Listings leave those out without a sign. */
 public record HiddenResources(Admin admin, TransferWarnings warnings) {
@@ -65,8 +67,9 @@ public record HiddenResources(Admin admin, TransferWarnings warnings) {
                         .authorizedOperations()
                         .thenApply(operations -> Objects.requireNonNullElse(operations, Set.<AclOperation>of()))));
         if (!allowed.contains(AclOperation.DESCRIBE)
-                && RequestRetries.call(() -> isRefused(
-                        admin.listConsumerGroupOffsets(VisibilityProbes.UNUSED).partitionsToOffsetAndMetadata()))) {
+                && RequestRetries.call(() -> isRefused(new OffsetReader(admin)
+                        .requestCommitted(List.of(VisibilityProbes.UNUSED))
+                        .get(VisibilityProbes.UNUSED)))) {
             warnings.addOmission(
                     "The user may not see all groups, so the offsets of some may be left out. Give it Describe on all groups.");
         }
@@ -82,7 +85,7 @@ public record HiddenResources(Admin admin, TransferWarnings warnings) {
         }
     }
 
-    private static boolean isRefused(KafkaFuture<?> answer) {
+    private static boolean isRefused(@Nullable KafkaFuture<?> answer) {
         try {
             await(answer);
             return false;

@@ -3,6 +3,7 @@ package io.millrace.migration.records;
 import static io.millrace.migration.admin.AdminResponses.await;
 
 import io.millrace.migration.MigrationException;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.admin.RequestRetries;
 import io.millrace.protocol.LeaderClient;
@@ -22,6 +23,7 @@ import java.util.function.Function;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
@@ -86,14 +88,7 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
     }
 
     public Map<TopicPartition, Long> offsets(Collection<TopicPartition> partitions, OffsetSpec spec) {
-        Map<TopicPartition, Long> offsets = new HashMap<>();
-        for (List<TopicPartition> piece : Pieces.of(partitions)) {
-            Map<TopicPartition, OffsetSpec> request = new HashMap<>();
-            piece.forEach(partition -> request.put(partition, spec));
-            RequestRetries.call(() -> await(admin.listOffsets(request).all()))
-                    .forEach((partition, info) -> offsets.put(partition, info.offset()));
-        }
-        return offsets;
+        return new OffsetReader(admin).withRetries().list(partitions, spec);
     }
 
     @Override
@@ -220,8 +215,12 @@ public final class ClusterLogs implements BatchSource, AutoCloseable {
         TopicPartition partition = range.partition();
         return CompactedEnd.isGap(
                 range.start(),
-                time -> Optional.of(await(admin.listOffsets(Map.of(partition, OffsetSpec.forTimestamp(time)))
-                                .partitionResult(partition)))
+                time -> Optional.of(await(new OffsetReader(admin)
+                                .request(
+                                        List.of(partition),
+                                        OffsetSpec.forTimestamp(time),
+                                        IsolationLevel.READ_UNCOMMITTED)
+                                .get(partition)))
                         .filter(found -> found.offset() >= 0)
                         .map(found -> new CompactedEnd.Found(found.offset(), found.timestamp())),
                 offset -> {

@@ -1,13 +1,12 @@
 package io.millrace.sql.continuous;
 
-import com.google.common.collect.Maps;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.sql.continuous.assign.SharedPartitionsAssignor;
 import io.millrace.sql.continuous.assign.SingleOwnerAssignor;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -94,8 +93,7 @@ public record ContinuousClients(Admin admin, Consumer<byte[], byte[]> consumer, 
 
     /** Does not wait for open transactions. */
     Map<TopicPartition, OffsetAndMetadata> offsets(String group) {
-        return Maps.filterValues(
-                await(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata()), Objects::nonNull);
+        return new OffsetReader(admin).committed(group);
     }
 
     static <T> T await(KafkaFuture<T> result) {

@@ -1,54 +1,50 @@
 package io.millrace.sql.continuous;
 
-import com.google.common.collect.Maps;
+import io.millrace.migration.admin.OffsetReader;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
+import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
-import org.jspecify.annotations.Nullable;
 
 /** Asks the leaders for their high watermarks once a second, without blocking. Empty polls cannot tell an idle partition from an unreachable one. */
 final class EndProbe {
     private static final long INTERVAL_MS = 1_000;
     private static final int TIMEOUT_MS = 3_000;
 
-    private final Admin admin;
+    private final OffsetReader reader;
     private final Set<TopicPartition> partitions;
-    private @Nullable ListOffsetsResult pending;
+    private Map<TopicPartition, KafkaFuture<ListOffsetsResultInfo>> pending = Map.of();
     private long askedAtMs;
 
     EndProbe(Admin admin, Set<TopicPartition> partitions) {
-        this.admin = admin;
+        this.reader = new OffsetReader(admin).withTimeoutMs(TIMEOUT_MS);
         this.partitions = partitions;
     }
 
     /** Returns the partitions whose leader has just failed to answer. */
     List<Integer> update(TumblingWindows windows, long nowMs) {
-        ListOffsetsResult result = pending;
         if (Math.abs(nowMs - askedAtMs) < INTERVAL_MS
-                || (result != null && !result.all().isDone())) {
+                || !pending.values().stream().allMatch(KafkaFuture::isDone)) {
             return List.of();
         }
         List<Integer> unreachable = new ArrayList<>();
-        if (result != null) {
-            for (TopicPartition partition : partitions) {
-                var end = result.partitionResult(partition);
-                if (end.isCompletedExceptionally()) {
-                    windows.notIdle(partition.partition());
-                    unreachable.add(partition.partition());
-                } else {
-                    windows.observeEnd(
-                            partition.partition(), ContinuousClients.await(end).offset(), askedAtMs);
-                }
+        pending.forEach((partition, end) -> {
+            if (end.isCompletedExceptionally()) {
+                windows.notIdle(partition.partition());
+                unreachable.add(partition.partition());
+            } else {
+                windows.observeEnd(
+                        partition.partition(), ContinuousClients.await(end).offset(), askedAtMs);
             }
-        }
+        });
         askedAtMs = nowMs;
-        pending = admin.listOffsets(
-                Maps.toMap(partitions, _ -> OffsetSpec.latest()), new ListOffsetsOptions().timeoutMs(TIMEOUT_MS));
+        pending = reader.request(partitions, OffsetSpec.latest(), IsolationLevel.READ_UNCOMMITTED);
         return unreachable;
     }
 }

@@ -1,29 +1,27 @@
 package io.millrace.sql.continuous;
 
-import com.google.common.collect.Maps;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.sql.continuous.chain.UpstreamQuery;
 import io.millrace.sql.continuous.chain.UpstreamWatermark;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.DescribeTopicsOptions;
 import org.apache.kafka.clients.admin.GroupListing;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsResult;
-import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
@@ -107,21 +105,19 @@ final class UpstreamProbe {
     }
 
     private Collection<UpstreamQuery> read(Set<String> groups) {
-        if (groups.isEmpty()) {
-            return List.of();
-        }
-        var answers = admin.listConsumerGroupOffsets(
-                Maps.toMap(groups, _ -> new ListConsumerGroupOffsetsSpec()),
-                new ListConsumerGroupOffsetsOptions().timeoutMs(TIMEOUT_MS));
-        return groups.stream()
-                .flatMap(group -> describe(group, answers).stream())
+        return reader().requestCommitted(groups).entrySet().stream()
+                .flatMap(answer -> describe(answer.getKey(), answer.getValue()).stream())
                 .toList();
     }
 
-    private Optional<UpstreamQuery> describe(String group, ListConsumerGroupOffsetsResult answers) {
+    private OffsetReader reader() {
+        return new OffsetReader(admin).withTimeoutMs(TIMEOUT_MS);
+    }
+
+    private Optional<UpstreamQuery> describe(
+            String group, KafkaFuture<Map<TopicPartition, OffsetAndMetadata>> offsets) {
         try {
-            var offsets = ContinuousClients.await(answers.partitionsToOffsetAndMetadata(group));
-            return GroupCheckpoints.describe(group, Maps.filterValues(offsets, Objects::nonNull), queries.get(group));
+            return GroupCheckpoints.describe(group, ContinuousClients.await(offsets), queries.get(group));
         } catch (GroupAuthorizationException | GroupIdNotFoundException invisible) {
             return Optional.empty();
         }
@@ -147,18 +143,16 @@ final class UpstreamProbe {
     private Map<String, Map<Integer, Long>> ends() {
         Set<String> topics = new HashSet<>(List.of(topic));
         queries.values().forEach(query -> topics.add(query.input()));
-        Map<TopicPartition, OffsetSpec> partitions = new HashMap<>();
+        List<TopicPartition> partitions = new ArrayList<>();
         ContinuousClients.await(admin.describeTopics(topics, new DescribeTopicsOptions().timeoutMs(TIMEOUT_MS))
                         .allTopicNames())
                 .forEach((name, description) -> description
                         .partitions()
-                        .forEach(each ->
-                                partitions.put(new TopicPartition(name, each.partition()), OffsetSpec.latest())));
+                        .forEach(each -> partitions.add(new TopicPartition(name, each.partition()))));
         Map<String, Map<Integer, Long>> ends = new HashMap<>();
-        ContinuousClients.await(admin.listOffsets(partitions, new ListOffsetsOptions().timeoutMs(TIMEOUT_MS))
-                        .all())
+        reader().list(partitions, OffsetSpec.latest())
                 .forEach((partition, end) -> ends.computeIfAbsent(partition.topic(), _ -> new HashMap<>())
-                        .put(partition.partition(), end.offset()));
+                        .put(partition.partition(), end));
         return ends;
     }
 }

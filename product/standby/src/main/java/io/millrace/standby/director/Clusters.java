@@ -15,6 +15,7 @@ import io.millrace.metadata.standby.StandbyLink;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
 import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.migration.admin.Pieces;
 import io.millrace.migration.cluster.ClusterCopy;
 import io.millrace.migration.cluster.CopySettings;
@@ -31,12 +32,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.CommonClientConfigs;
-import org.apache.kafka.clients.admin.ListOffsetsOptions;
-import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.TopicPartition;
@@ -183,24 +181,10 @@ final class Clusters implements AutoCloseable {
 
     static Map<TopicPartition, Long> ends(
             ClusterLogs cluster, Collection<TopicPartition> partitions, IsolationLevel isolation) {
-        Map<TopicPartition, Long> ends = new HashMap<>();
-        for (List<TopicPartition> piece : Pieces.of(partitions)) {
-            ListOffsetsResult result = cluster.admin()
-                    .listOffsets(
-                            piece.stream().collect(Collectors.toMap(each -> each, _ -> OffsetSpec.latest())),
-                            new ListOffsetsOptions(isolation).timeoutMs(OFFSETS_TIMEOUT_MS));
-            for (TopicPartition partition : piece) {
-                try {
-                    ends.put(
-                            partition,
-                            AdminResponses.await(result.partitionResult(partition))
-                                    .offset());
-                } catch (RetriableException e) {
-                    LOG.debug("{} is not available", partition, e);
-                }
-            }
-        }
-        return ends;
+        return new OffsetReader(cluster.admin())
+                .withTimeoutMs(OFFSETS_TIMEOUT_MS)
+                .leavingOut(RetriableException.class)
+                .list(partitions, OffsetSpec.latest(), isolation);
     }
 
     static List<TopicPartition> partitions(String topic, int count) {

@@ -2,6 +2,7 @@ package io.millrace.standby.director;
 
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.migration.admin.AdminResponses;
+import io.millrace.migration.admin.OffsetReader;
 import io.millrace.protocol.standby.StandbyStatus;
 import java.util.Collection;
 import java.util.HashMap;
@@ -32,14 +33,12 @@ final class SavedCut {
     /** Reads the stored cut. */
     SavedCut(Clusters clusters) {
         this.clusters = clusters;
-        AdminResponses.await(
-                        clusters.own().admin().listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata())
-                .forEach((partition, saved) -> {
-                    if (saved != null && saved.metadata().matches("\\d{1,18}")) {
-                        offsets.put(partition, saved.offset());
-                        timeMs = Math.max(timeMs, Long.parseLong(saved.metadata()));
-                    }
-                });
+        new OffsetReader(clusters.own().admin()).committed(GROUP).forEach((partition, saved) -> {
+            if (saved.metadata().matches("\\d{1,18}")) {
+                offsets.put(partition, saved.offset());
+                timeMs = Math.max(timeMs, Long.parseLong(saved.metadata()));
+            }
+        });
     }
 
     /** The time of day at which the cut was requested, or {@link StandbyStatus#UNKNOWN}. */

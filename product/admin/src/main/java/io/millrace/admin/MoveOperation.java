@@ -8,7 +8,7 @@ import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationContext;
 import io.millrace.broker.operation.Permission;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.MetadataCommand.RequestMoves;
 import io.millrace.metadata.MetadataLog;
@@ -48,7 +48,7 @@ public record MoveOperation(MetadataLog metadata, boolean appends) implements Op
                 .map(step -> new ReplicaTarget(step.topic(), step.partition(), step.to()))
                 .toList();
         // A plan drops replicas only for lack of brokers, so the controller is to add them again later.
-        List<ChangeConfigs> factors = ExplicitReplicationFactor.preserve(image, targets, _ -> false);
+        List<ChangeState> factors = ExplicitReplicationFactor.preserve(image, targets, _ -> false);
         return context.submit(new RequestMoves(plan, appends))
                 .thenCompose(
                         _ -> Futures.allOf(factors.stream().map(context::submit).toList()))

@@ -3,6 +3,7 @@ package io.millrace.metadata;
 import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.remote.RemoteImage;
+import io.millrace.metadata.state.ClusterState;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -24,8 +25,9 @@ import org.pcollections.PMap;
  * @param members brokers that belong to the cluster, by id; empty for a stand-alone broker
  * @param topics topics by name
  * @param topicNames topic names by topic id
- * @param configs dynamic configuration by resource: topics, brokers, groups and client metrics; the empty broker name stands for all
- *     brokers
+ * @param configs the dynamic configuration that users have set, by resource: topics, brokers, groups and client metrics; the empty
+ *     broker name stands for all brokers
+ * @param state what brokers store for themselves, in the parts of {@link StateParts}
  * @param nextProducerId the first producer id that is not allocated yet
  * @param users SCRAM credentials by user name and mechanism
  * @param access ACLs, client quotas and delegation tokens
@@ -44,6 +46,7 @@ public record ClusterImage(
         PMap<String, TopicImage> topics,
         PMap<Uuid, String> topicNames,
         PMap<ConfigResource, PMap<String, String>> configs,
+        ClusterState state,
         long nextProducerId,
         PMap<String, PMap<ScramMechanism, StoredScramCredential>> users,
         AccessImage access,
@@ -62,6 +65,7 @@ public record ClusterImage(
             HashTreePMap.empty(),
             HashTreePMap.empty(),
             HashTreePMap.empty(),
+            ClusterState.EMPTY,
             0,
             HashTreePMap.empty(),
             AccessImage.EMPTY,
@@ -99,6 +103,7 @@ public record ClusterImage(
                 topicsByName,
                 topicNames,
                 configs,
+                ClusterState.EMPTY,
                 nextProducerId,
                 HashTreePMap.empty(),
                 AccessImage.EMPTY,
@@ -123,6 +128,28 @@ public record ClusterImage(
                 topics,
                 topicNames,
                 configs,
+                state,
+                nextProducerId,
+                users,
+                access,
+                features,
+                moves,
+                deleted,
+                remote,
+                replicas);
+    }
+
+    public ClusterImage withConfigs(PMap<ConfigResource, PMap<String, String>> newConfigs, ClusterState newState) {
+        return new ClusterImage(
+                version,
+                clusterId,
+                featureLevel,
+                brokers,
+                members,
+                topics,
+                topicNames,
+                newConfigs,
+                newState,
                 nextProducerId,
                 users,
                 access,
@@ -174,6 +201,7 @@ public record ClusterImage(
                 topics,
                 topicNames,
                 configs,
+                state,
                 nextProducerId,
                 newUsers,
                 newAccess,

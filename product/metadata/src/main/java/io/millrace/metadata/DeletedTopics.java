@@ -1,8 +1,10 @@
 package io.millrace.metadata;
 
+import io.millrace.metadata.state.ClusterState;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.Uuid;
@@ -59,10 +61,22 @@ public record DeletedTopics(
      *
      * @param topic as it was at its deletion, but without leaders. Replicas that have lost their files since are
      *     neither in sync nor eligible
+     * @param state the entries of the topic, under its last name
+     * @param stateBytes the estimate of their heap at the time of the deletion
      */
-    public record Kept(TopicImage topic, PMap<String, String> configs, long deletedMs) {
+    public record Kept(
+            TopicImage topic, PMap<String, String> configs, ClusterState state, long stateBytes, long deletedMs) {
         public static final Comparator<Kept> OLDEST_FIRST =
                 Comparator.comparingLong(Kept::deletedMs).thenComparing(Kept::id);
+
+        /** A topic without entries in the state. */
+        public Kept(TopicImage topic, PMap<String, String> configs, long deletedMs) {
+            this(topic, configs, ClusterState.EMPTY, 0, deletedMs);
+        }
+
+        public Kept withPartitionsOf(TopicImage changed) {
+            return new Kept(changed, configs, state, stateBytes, deletedMs);
+        }
 
         public Uuid id() {
             return topic.id();
@@ -189,9 +203,17 @@ public record DeletedTopics(
             bytes += TOPIC_BYTES
                     + (long) TRANSACTION_BYTES * deletion.transactions().size();
         }
-        for (String value : topic.configs().values()) {
-            bytes += CONFIG_BYTES + value.length();
-        }
-        return bytes;
+        return bytes + heapBytesOf(topic.configs()) + topic.stateBytes();
+    }
+
+    public static long heapBytesOf(Map<String, String> configs) {
+        return configs.values().stream()
+                .mapToLong(value -> CONFIG_BYTES + value.length())
+                .sum();
+    }
+
+    /** An entry that grows with the partitions fits into their estimate. */
+    public static long heapBytesOf(ClusterState state) {
+        return (long) CONFIG_BYTES * state.entries().size();
     }
 }

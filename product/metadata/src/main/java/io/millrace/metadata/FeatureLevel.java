@@ -76,12 +76,15 @@ public final class FeatureLevel {
     /** Limits for the topics, groups, transactional ids and subjects with a prefix. */
     public static final int TEAM_LIMITS = SLOW_BROKERS;
 
+    /** Internal state is stored in the typed parts of {@link StateParts}, and no longer under hidden configuration keys. */
+    public static final int TYPED_STATE = 12;
+
     /**
      * The highest level that this version supports. {@code -Dmillrace.feature.level=N} lowers it, so that older versions can join a new
      * cluster.
      */
     public static final int LATEST =
-            Math.clamp(Integer.getInteger("millrace.feature.level", SLOW_BROKERS), SINGLE_NODE, SLOW_BROKERS);
+            Math.clamp(Integer.getInteger("millrace.feature.level", TYPED_STATE), SINGLE_NODE, TYPED_STATE);
 
     private FeatureLevel() {}
 

@@ -1,6 +1,6 @@
 package io.millrace.metadata;
 
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import java.util.Set;
 
 /**
@@ -8,25 +8,20 @@ import java.util.Set;
  * replica can. Each broker sets and removes its own mark.
  */
 public final class FullDisks {
-    private static final BrokerMarks MARKS = new BrokerMarks("millrace.disk.full.on.broker.");
-
     private FullDisks() {}
 
     public static boolean isMarked(ClusterImage image, int brokerId) {
-        return MARKS.isMarked(image, brokerId);
+        return image.state().has(StateParts.FULL_DISKS, brokerId);
     }
 
     /** The ids of the marked brokers. */
     public static Set<Integer> brokers(ClusterImage image) {
-        return Set.copyOf(MARKS.all(image).keySet());
-    }
-
-    public static boolean isMark(String key) {
-        return MARKS.isMark(key);
+        return image.state().keys(StateParts.FULL_DISKS);
     }
 
     /** The command that sets or removes a mark, and elects leaders accordingly. */
-    public static ChangeConfigs mark(int brokerId, boolean isFull) {
-        return isFull ? MARKS.set(brokerId, "true") : MARKS.remove(brokerId);
+    public static ChangeState mark(int brokerId, boolean isFull) {
+        return new ChangeState(
+                isFull ? StateParts.FULL_DISKS.set(brokerId, true) : StateParts.FULL_DISKS.remove(brokerId));
     }
 }

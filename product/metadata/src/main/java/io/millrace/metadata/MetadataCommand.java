@@ -13,6 +13,8 @@ import io.millrace.metadata.remote.RestoreOrigin;
 import io.millrace.metadata.remote.RestorePoints;
 import io.millrace.metadata.standby.CopyMark;
 import io.millrace.metadata.standby.StandbyLink;
+import io.millrace.metadata.state.ClusterState;
+import io.millrace.metadata.state.StateChange;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -163,9 +165,15 @@ public sealed interface MetadataCommand {
     /**
      * @param assignment broker ids for each partition, preferred leader first
      * @param configs configuration of the topic, which the handler has validated
+     * @param state the first entries of the topic
      */
-    record CreateTopic(String name, Uuid id, List<List<Integer>> assignment, Map<String, String> configs)
-            implements MetadataCommand {}
+    record CreateTopic(
+            String name, Uuid id, List<List<Integer>> assignment, Map<String, String> configs, ClusterState state)
+            implements MetadataCommand {
+        public CreateTopic(String name, Uuid id, List<List<Integer>> assignment, Map<String, String> configs) {
+            this(name, id, assignment, configs, ClusterState.EMPTY);
+        }
+    }
 
     record DeleteTopic(Uuid id) implements MetadataCommand {}
 
@@ -192,8 +200,23 @@ public sealed interface MetadataCommand {
     record CreatePartitions(Uuid topicId, int firstNew, List<List<Integer>> assignment, boolean pins)
             implements MetadataCommand {}
 
-    /** Changes the dynamic configuration of several resources. If one change is refused, none is applied. */
-    record ChangeConfigs(List<ConfigChange> changes) implements MetadataCommand {}
+    /** Changes entries of the typed state, all or none. Refused if one belongs to a topic that does not exist. */
+    record ChangeState(List<StateChange<?, ?>> changes) implements MetadataCommand {
+        public ChangeState(StateChange<?, ?> change) {
+            this(List.of(change));
+        }
+    }
+
+    /**
+     * Changes the dynamic configuration of several resources. If one change is refused, none is applied.
+     *
+     * @param state changes that have to be applied together with them, as in {@link ChangeState}
+     */
+    record ChangeConfigs(List<ConfigChange> changes, List<StateChange<?, ?>> state) implements MetadataCommand {
+        public ChangeConfigs(List<ConfigChange> changes) {
+            this(changes, List.of());
+        }
+    }
 
     /**
      * @param set values to set

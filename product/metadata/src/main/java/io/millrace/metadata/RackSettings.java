@@ -9,17 +9,11 @@ import org.apache.kafka.common.config.ConfigResource;
 
 /** Reads the settings that keep traffic within racks from an image. Pure. */
 public final class RackSettings {
-    /** With the configuration of all brokers, under a name that clients neither see nor set. */
-    private static final String READS_MARK = "millrace.reads.in.rack";
-
-    /** The configuration of all brokers in a cluster that is created at {@link FeatureLevel#RACK_TRAFFIC} or later. */
-    public static final Map<String, String> OF_NEW_CLUSTER = Map.of(READS_MARK, "true");
-
     private RackSettings() {}
 
     /** Whether a consumer that names its rack reads from the replica there, unless replica.selector.class is set. */
     public static boolean readsInRackByDefault(ClusterImage image) {
-        return image.configs(ElectionSettings.ALL_BROKERS).containsKey(READS_MARK);
+        return image.state().has(StateParts.READS_IN_RACK);
     }
 
     public static Optional<String> rackOf(ClusterImage image, int brokerId) {

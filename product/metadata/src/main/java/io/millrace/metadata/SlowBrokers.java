@@ -1,6 +1,6 @@
 package io.millrace.metadata;
 
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import java.util.List;
 import java.util.Set;
 
@@ -9,8 +9,6 @@ import java.util.Set;
  * replica can, and is in sync only where it is needed.
  */
 public final class SlowBrokers {
-    private static final BrokerMarks MARKS = new BrokerMarks("millrace.slow.broker.");
-
     private SlowBrokers() {}
 
     /** The work in which a broker is slow. The names are stored. */
@@ -52,47 +50,32 @@ public final class SlowBrokers {
     }
 
     /** @param returnAfterMs how long the broker has to keep up with the others before the mark is removed */
-    public record Mark(int brokerId, Evidence evidence, long returnAfterMs) {
-        private String format() {
-            return evidence.symptom + "," + evidence.waitMs + ',' + evidence.othersMs + ',' + returnAfterMs;
-        }
-
-        private static Mark parse(int brokerId, String text) {
-            String[] fields = text.split(",", -1);
-            return new Mark(
-                    brokerId,
-                    new Evidence(Symptom.valueOf(fields[0]), Long.parseLong(fields[1]), Long.parseLong(fields[2])),
-                    Long.parseLong(fields[3]));
-        }
-    }
+    public record Mark(int brokerId, Evidence evidence, long returnAfterMs) {}
 
     public static boolean isMarked(ClusterImage image, int brokerId) {
-        return MARKS.isMarked(image, brokerId);
+        return image.state().has(StateParts.SLOW_BROKERS, brokerId);
     }
 
     /** The ids of the marked brokers. */
     public static Set<Integer> brokers(ClusterImage image) {
-        return Set.copyOf(MARKS.all(image).keySet());
+        return image.state().keys(StateParts.SLOW_BROKERS);
     }
 
     /** The marks, by broker id. A single broker has none, although recovered metadata may contain one. */
     public static List<Mark> marks(ClusterImage image) {
-        return MARKS.all(image).entrySet().stream()
+        return brokers(image).stream()
                 .filter(_ -> image.brokers().size() > 1)
-                .map(entry -> Mark.parse(entry.getKey(), entry.getValue()))
+                .sorted()
+                .flatMap(id -> image.state().get(StateParts.SLOW_BROKERS, id).stream())
                 .toList();
     }
 
-    public static boolean isMark(String key) {
-        return MARKS.isMark(key);
-    }
-
     /** The command that sets a mark, and elects other leaders. */
-    public static ChangeConfigs mark(Mark mark) {
-        return MARKS.set(mark.brokerId, mark.format());
+    public static ChangeState mark(Mark mark) {
+        return new ChangeState(StateParts.SLOW_BROKERS.set(mark.brokerId, mark));
     }
 
-    public static ChangeConfigs unmark(int brokerId) {
-        return MARKS.remove(brokerId);
+    public static ChangeState unmark(int brokerId) {
+        return new ChangeState(StateParts.SLOW_BROKERS.remove(brokerId));
     }
 }

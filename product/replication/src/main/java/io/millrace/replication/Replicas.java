@@ -164,6 +164,7 @@ public final class Replicas implements MetadataLog.ImageListener {
         delta.remoteLogs().forEach((name, indexes) -> updateRemoteRanges(name, indexes, after));
         if (!delta.topics().isEmpty()
                 || !delta.configs().isEmpty()
+                || !delta.state().isEmpty()
                 || !delta.brokers().isEmpty()
                 || !before.access().equals(after.access())) {
             fetchVersion = after.version();
@@ -194,15 +195,11 @@ public final class Replicas implements MetadataLog.ImageListener {
     }
 
     private static Set<String> topicsToUpdate(ClusterImage after, ImageDelta delta) {
-        if (delta.hasBrokerConfigs()) {
+        if (delta.affectsAllTopics()) {
             return after.topics().keySet(); // brokers' configurations are the topics' defaults
         }
         Set<String> topics = new HashSet<>(delta.topics());
-        for (ConfigResource resource : delta.configs()) {
-            if (resource.type() == ConfigResource.Type.TOPIC) {
-                topics.add(resource.name());
-            }
-        }
+        topics.addAll(delta.reconfiguredTopics());
         return topics;
     }
 
@@ -227,8 +224,11 @@ public final class Replicas implements MetadataLog.ImageListener {
     private static Collection<Integer> changedPartitions(TopicImage topic, ImageDelta delta) {
         Set<Integer> changed = delta.partitions().get(topic.name());
         boolean configChanged = delta.configs().stream()
-                .anyMatch(resource -> resource.type() != ConfigResource.Type.TOPIC
-                        || resource.name().equals(topic.name()));
+                        .anyMatch(resource -> resource.type() != ConfigResource.Type.TOPIC
+                                || resource.name().equals(topic.name()))
+                || delta.state().stream()
+                        .anyMatch(change ->
+                                change.topic().map(topic.name()::equals).orElse(true));
         return changed == null || configChanged
                 ? IntStream.range(0, topic.partitions().size()).boxed().toList()
                 : changed;

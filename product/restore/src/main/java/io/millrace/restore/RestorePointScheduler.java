@@ -114,7 +114,7 @@ public final class RestorePointScheduler implements MetadataLog.ImageListener, A
         if (isRestored && directs(after)) {
             restored.set(true);
         }
-        if (isRestored || !delta.brokers().isEmpty() || delta.hasBrokerConfigs()) {
+        if (isRestored || !delta.brokers().isEmpty() || delta.affectsAllTopics()) {
             changes.release();
         }
     }

@@ -2,17 +2,18 @@ package io.millrace.broker.access;
 
 import io.millrace.broker.audit.AuditLog;
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.state.DeadLetterLogin;
 import io.millrace.protocol.ForwardedUser;
 import io.millrace.protocol.TokenPrincipal;
 import io.millrace.security.acl.Authorizer;
 import io.millrace.security.acl.ClientAccess;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
@@ -21,7 +22,7 @@ import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * The user that has directed the dead letters of a share group. The broker writes a letter only while that user could copy the record
- * itself. The user is stored with the configuration of the group, under names that clients neither see nor set.
+ * itself.
  */
 public final class DeadLetterUser {
     private final Authorizer authorizer;
@@ -34,16 +35,16 @@ public final class DeadLetterUser {
 
     /** Empty if a super user has directed the letters, or anybody before the cluster stored users for them. */
     public static Optional<DeadLetterUser> of(ClusterImage image, String group, Authorizer authorizer) {
-        Map<String, String> values = image.configs(new ConfigResource(ConfigResource.Type.GROUP, group));
-        return Optional.ofNullable(values.get(GroupConfigs.DEAD_LETTER_USER))
-                .map(text -> ForwardedUser.parse(text, values.getOrDefault(GroupConfigs.DEAD_LETTER_CLAIMS, "")))
+        return image.state()
+                .get(StateParts.DEAD_LETTER_USERS, group)
+                .map(login -> ForwardedUser.parse(login.user(), login.claims()))
                 .map(user -> new DeadLetterUser(authorizer, user));
     }
 
-    /** Adds the client to its change of a configuration, if the change directs dead letters. */
-    public static ConfigChange recorded(ClusterImage image, ConfigChange change, ClientAccess client) {
+    /** Returns the command for a client's change of a configuration. It records the client if the change directs dead letters. */
+    public static ChangeConfigs recorded(ClusterImage image, ConfigChange change, ClientAccess client) {
         if (change.resource().type() != ConfigResource.Type.GROUP) {
-            return change;
+            return new ChangeConfigs(List.of(change));
         }
         Map<String, String> before = image.configs(change.resource());
         Map<String, String> after =
@@ -57,18 +58,15 @@ public final class DeadLetterUser {
                         AclOperation.READ, ResourceType.GROUP, change.resource().name())
                 && client.allows(AclOperation.WRITE, ResourceType.TOPIC, topic);
         if (!isChanged && !takesOver) {
-            return change;
+            return new ChangeConfigs(List.of(change));
         }
-        Map<String, String> set = new TreeMap<>(change.set());
-        List<String> remove = new ArrayList<>(change.remove());
         ForwardedUser user = client.withClientId("dead-letters").forwarded();
-        if (topic.isEmpty() || user == null || client.isUnrestricted()) {
-            remove.addAll(GroupConfigs.HIDDEN);
-        } else {
-            set.put(GroupConfigs.DEAD_LETTER_USER, user.text());
-            set.put(GroupConfigs.DEAD_LETTER_CLAIMS, user.claims());
-        }
-        return new ConfigChange(change.resource(), set, remove);
+        Optional<DeadLetterLogin> login = topic.isEmpty() || user == null || client.isUnrestricted()
+                ? Optional.empty()
+                : Optional.of(new DeadLetterLogin(user.text(), user.claims()));
+        return new ChangeConfigs(
+                List.of(change),
+                List.of(StateParts.DEAD_LETTER_USERS.change(change.resource().name(), login)));
     }
 
     private static String topic(Map<String, String> values) {

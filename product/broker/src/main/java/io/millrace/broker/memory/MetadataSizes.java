@@ -9,6 +9,7 @@ import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterClientQuotas;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataCommand.ClientQuotaChange;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateAcls;
@@ -21,12 +22,16 @@ import io.millrace.metadata.ReplicaIndex;
 import io.millrace.metadata.StoredScramCredential;
 import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.access.DelegationTokenImage;
+import io.millrace.metadata.codec.StateFields;
 import io.millrace.metadata.config.TopicTiering;
+import io.millrace.metadata.state.ClusterState;
+import io.millrace.metadata.state.StateChange;
 import io.millrace.protocol.state.HeapSizes;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.config.ConfigResource;
@@ -63,6 +68,7 @@ final class MetadataSizes {
     private final Part topics = new Part();
     private final Part remote = new Part();
     private final Part configs = new Part();
+    private final Part state = new Part();
     private final Part users = new Part();
     private final Part acls = new Part();
     private final Part quotas = new Part();
@@ -75,8 +81,12 @@ final class MetadataSizes {
         private long bytes;
 
         <T> long of(Object collection, Collection<T> items, ToLongFunction<T> size) {
+            return of(collection, () -> sum(items, size));
+        }
+
+        long of(Object collection, LongSupplier size) {
             if (!collection.equals(measured)) {
-                bytes = sum(items, size);
+                bytes = size.getAsLong();
             }
             measured = collection;
             return bytes;
@@ -101,6 +111,7 @@ final class MetadataSizes {
                         image.configs(),
                         image.configs().entrySet(),
                         entry -> ofConfigs(entry.getKey(), entry.getValue()))
+                + state.of(image.state(), () -> ofState(image.state().entries()))
                 + users.of(
                         image.users(),
                         image.users().entrySet(),
@@ -123,6 +134,7 @@ final class MetadataSizes {
                     ? 0
                     : ofTopic(topic.name(), 0)
                             + ofConfigs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), topic.configs())
+                            + ofState(topic.state().entries())
                             + ofNewPartitions(image, topic.assignment())
                             + (turnsTieringOn(topic.configs())
                                     ? ofRemote(topic.assignment().size())
@@ -143,7 +155,11 @@ final class MetadataSizes {
                     + (isTiered ? ofRemote(partitions.assignment().size()) : 0);
         }
         if (command instanceof ChangeConfigs change) {
-            return sum(change.changes(), each -> ofChange(image, each) + ofNewTiering(image, each));
+            return sum(change.changes(), each -> ofChange(image, each) + ofNewTiering(image, each))
+                    + sum(change.state(), each -> ofChange(image.state(), each));
+        }
+        if (command instanceof ChangeState change) {
+            return sum(change.changes(), each -> ofChange(image.state(), each));
         }
         return growthOfAccess(image, command);
     }
@@ -151,6 +167,7 @@ final class MetadataSizes {
     private static long ofRestored(ClusterImage image, DeletedTopics.Kept kept, String name) {
         return ofTopic(name, 0)
                 + ofConfigs(new ConfigResource(ConfigResource.Type.TOPIC, name), kept.configs())
+                + ofState(kept.state().entries())
                 + ofNewPartitions(
                         image,
                         kept.topic().partitions().stream()
@@ -225,6 +242,21 @@ final class MetadataSizes {
         PMap<String, String> before = image.configs(change.resource());
         return ofConfigs(change.resource(), before.minusAll(change.remove()).plusAll(change.set()))
                 - ofConfigs(change.resource(), before);
+    }
+
+    private static long ofState(List<StateChange<?, ?>> entries) {
+        return sum(entries, MetadataSizes::ofEntry);
+    }
+
+    private static long ofEntry(StateChange<?, ?> entry) {
+        int bytes = StateFields.bytesOf(entry);
+        return entry.value().isEmpty()
+                ? 0
+                : 2 * MAP_ENTRY + bytes + (long) SNAPSHOT_COPIES * Math.max(0, bytes - USUAL_VALUE_LENGTH);
+    }
+
+    private static <K, V> long ofChange(ClusterState state, StateChange<K, V> change) {
+        return ofEntry(change) - ofEntry(change.part().change(change.key(), state.get(change.part(), change.key())));
     }
 
     private static long ofChange(AccessImage access, ClientQuotaChange change) {

@@ -10,12 +10,15 @@ import io.millrace.metadata.MetadataCommand.CreatePartitions;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RackSettings;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.config.CordonedLogDirs;
 import io.millrace.metadata.config.PinnedReplicas;
 import io.millrace.metadata.controller.ReplicaPlacement;
+import io.millrace.metadata.state.ClusterState;
+import io.millrace.metadata.state.PinnedPartitions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -70,8 +73,8 @@ public final class TopicPlanner {
                 .or(() -> configError(topic))
                 .or(() -> assignmentError(topic))
                 .<TopicPlan>map(refused -> refused)
-                .orElseGet(() ->
-                        simulate(new CreateTopic(topic.name(), id, assignment(topic, random), configsToStore(topic))));
+                .orElseGet(() -> simulate(new CreateTopic(
+                        topic.name(), id, assignment(topic, random), configsOf(topic), stateOf(topic))));
     }
 
     /** @param random as in {@link #create} */
@@ -262,19 +265,17 @@ public final class TopicPlanner {
      * Remembers that the user has chosen the replication factor. With a single broker there is no choice, so the factor
      * of the request does not count.
      */
-    private Map<String, String> configsToStore(CreatableTopic topic) {
-        Map<String, String> configs = configsOf(topic);
+    private ClusterState stateOf(CreatableTopic topic) {
+        ClusterState state = ClusterState.EMPTY;
         boolean isExplicit = !topic.assignments().isEmpty() || topic.replicationFactor() != DEFAULT;
         if (isExplicit && placement.brokers() > 1 && !InternalTopics.isReserved(topic.name())) {
-            ExplicitReplicationFactor.markExplicit(configs);
+            state = state.with(ExplicitReplicationFactor.mark(topic.name()));
         }
         if (!topic.assignments().isEmpty() && canPin()) {
-            configs.put(
-                    PinnedReplicas.KEY,
-                    PinnedReplicas.format(
-                            PinnedReplicas.range(0, topic.assignments().size())));
+            state = state.with(StateParts.PINNED_PARTITIONS.set(
+                    topic.name(), PinnedPartitions.all(topic.assignments().size())));
         }
-        return configs;
+        return state;
     }
 
     /** An assignment to the only broker is no choice either. */

@@ -57,9 +57,8 @@ class DeadLetterUserTest {
 
     private void set(Map<String, String> values, String user, String... groups) {
         var client = new ClientAccess(authorizer, new TokenPrincipal(user, "", List.of(groups)), "127.0.0.1");
-        ConfigChange change = DeadLetterUser.recorded(image, new ConfigChange(GROUP, values, List.of()), client);
-        image = CommandProcessor.apply(image, new ChangeConfigs(List.of(change)))
-                .image();
+        ChangeConfigs change = DeadLetterUser.recorded(image, new ConfigChange(GROUP, values, List.of()), client);
+        image = CommandProcessor.apply(image, change).image();
     }
 
     private boolean copies(String source) {

@@ -9,7 +9,7 @@ import io.millrace.cli.output.JsonText;
 import io.millrace.cli.output.Table;
 import io.millrace.cli.report.ActivityClient;
 import io.millrace.cli.report.LogOffsets;
-import io.millrace.metadata.config.PinnedReplicas;
+import io.millrace.metadata.state.PinnedPartitions;
 import io.millrace.protocol.operation.RecordJson;
 import io.millrace.system.Amounts;
 import java.util.HashMap;
@@ -142,7 +142,9 @@ final class TopicDescribeCommand extends AdminCommand {
             if (!pinned.isEmpty()) {
                 object.put(
                         "pinnedPartitions",
-                        PinnedReplicas.parse(pinned).stream().boxed().toList());
+                        PinnedPartitions.parse(pinned).indexes().stream()
+                                .boxed()
+                                .toList());
             }
             usage.map(RecordJson::fields).ifPresent(object::putAll);
             tiered.toJson().ifPresent(storage -> object.put("tieredStorage", storage));

@@ -4,11 +4,11 @@ import io.millrace.api.report.ActivityRows;
 import io.millrace.api.report.ActivityRows.ChangeRow;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.InternalTopics;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.SlowBrokers;
+import io.millrace.metadata.StateParts;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -36,7 +36,7 @@ record ObservedChanges(int brokerId, ChangeHistory history, MoveChanges moves) i
                 addForBroker(after, broker, state);
             }
         }
-        if (delta.configs().contains(ElectionSettings.ALL_BROKERS)) {
+        if (delta.has(StateParts.SLOW_BROKERS)) {
             addDemotions(before, after);
         }
         if (!after.isLowestActiveBroker(brokerId)) {

@@ -1,5 +1,9 @@
 package io.millrace.metadata.codec;
 
+import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STANDBY;
+import static io.millrace.metadata.codec.CommandFormatV1.SKIP_PRODUCER_IDS;
+import static io.millrace.metadata.codec.CommandFormatV1.CHANGE_STATE;
+import static io.millrace.metadata.codec.CommandFormatV1.ADOPT_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.ADMIT_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.ADVANCE_MOVES;
 import static io.millrace.metadata.codec.CommandFormatV1.ALLOCATE_PRODUCER_IDS;
@@ -29,9 +33,9 @@ import static io.millrace.metadata.codec.CommandFormatV1.INHERIT_REMOTE_LOGS;
 import static io.millrace.metadata.codec.CommandFormatV1.KEEP_DELETED_TOPIC;
 import static io.millrace.metadata.codec.CommandFormatV1.KEEP_RESTORE_POINTS;
 import static io.millrace.metadata.codec.CommandFormatV1.MARK_DIRECTORIES_OFFLINE;
+import static io.millrace.metadata.codec.CommandFormatV1.MIGRATE_CLUSTER;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_CONFIG_CHANGE_BYTES;
 import static io.millrace.metadata.codec.CommandFormatV1.MIN_LIST_BYTES;
-import static io.millrace.metadata.codec.CommandFormatV1.MIGRATE_CLUSTER;
 import static io.millrace.metadata.codec.CommandFormatV1.MOVE_REPLICAS;
 import static io.millrace.metadata.codec.CommandFormatV1.RAISE_FEATURE_LEVEL;
 import static io.millrace.metadata.codec.CommandFormatV1.RECORD_ORIGIN;
@@ -49,6 +53,7 @@ import static io.millrace.metadata.codec.CommandFormatV1.SET_SCRAM_CREDENTIAL;
 import static io.millrace.metadata.codec.CommandFormatV1.UNREGISTER_BROKER;
 import static io.millrace.metadata.codec.CommandFormatV1.VERSION;
 
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.MetadataCommand.AdoptTopic;
@@ -61,6 +66,7 @@ import io.millrace.metadata.MetadataCommand.AssignDirectories;
 import io.millrace.metadata.MetadataCommand.BeginRestorePoint;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataCommand.ChangeVoterEligibility;
 import io.millrace.metadata.MetadataCommand.CommitRemoteLogs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
@@ -99,6 +105,8 @@ import io.millrace.metadata.MetadataCommand.SetMaintenance;
 import io.millrace.metadata.MetadataCommand.SetScramCredential;
 import io.millrace.metadata.MetadataCommand.SkipProducerIds;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
+import io.millrace.metadata.legacy.HiddenKeyConversion;
+import io.millrace.metadata.state.ClusterState;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -108,7 +116,18 @@ import org.apache.kafka.common.Uuid;
 public final class CommandCodec {
     private CommandCodec() {}
 
+    /** Encodes a command for the latest feature level. */
     public static byte[] encode(MetadataCommand command) {
+        return encode(command, FeatureLevel.LATEST);
+    }
+
+    /** Encodes a command so that every broker of a cluster at this level can read it. It has the same result at any later level. */
+    public static byte[] encode(MetadataCommand command, int featureLevel) {
+        boolean isTyped = featureLevel >= FeatureLevel.TYPED_STATE;
+        return write(isTyped ? command : HiddenKeyConversion.toHiddenKeys(command), isTyped);
+    }
+
+    private static byte[] write(MetadataCommand command, boolean isTyped) {
         MetadataWriter out = new MetadataWriter();
         switch (command) {
             case CreateCluster create ->
@@ -127,15 +146,16 @@ public final class CommandCodec {
             case MigrateCluster migrate -> header(out, MIGRATE_CLUSTER).int32(migrate.level());
             case AdmitBroker admit -> ClusterCommandFields.write(header(out, ADMIT_BROKER), admit);
             case ChangeVoterEligibility change -> write(header(out, CHANGE_VOTER_ELIGIBILITY), change);
-            case CreateTopic create -> write(header(out, CREATE_TOPIC), create);
-            case AdoptTopic adopt -> write(header(out, CommandFormatV1.ADOPT_TOPIC), adopt);
+            case CreateTopic create -> write(header(out, CREATE_TOPIC, isTyped), create, isTyped);
+            case AdoptTopic adopt -> write(header(out, ADOPT_TOPIC, isTyped), adopt, isTyped);
             case DeleteTopic delete -> header(out, DELETE_TOPIC).uuid(delete.id());
             case CreatePartitions create -> write(header(out, CREATE_PARTITIONS, create.pins()), create);
-            case ChangeConfigs change -> header(out, CHANGE_CONFIGS).list(change.changes(), each -> write(out, each));
+            case ChangeConfigs change -> write(header(out, CHANGE_CONFIGS, isTyped), change, isTyped);
+            case ChangeState change -> StateFields.write(header(out, CHANGE_STATE), change.changes());
             case AllocateProducerIds allocate ->
                 header(out, ALLOCATE_PRODUCER_IDS).int32(allocate.brokerId()).int32(allocate.count());
             case SkipProducerIds skip ->
-                header(out, CommandFormatV1.SKIP_PRODUCER_IDS).int64(skip.random());
+                header(out, SKIP_PRODUCER_IDS).int64(skip.random());
             case RecordUnknownTopics unknown ->
                 DeletedTopicFields.write(header(out, CommandFormatV1.RECORD_UNKNOWN_TOPICS), unknown);
             case SetScramCredential set -> UserFields.write(header(out, SET_SCRAM_CREDENTIAL), set);
@@ -170,7 +190,7 @@ public final class CommandCodec {
             case RecordRemoteSweeps sweeps -> RemoteFields.write(header(out, RECORD_REMOTE_SWEEPS), sweeps);
             case ForgetRemoteFolder forget -> header(out, FORGET_REMOTE_FOLDER).string(forget.folder());
             case MetadataCommand.ChangeStandby change ->
-                StandbyFields.write(header(out, CommandFormatV1.CHANGE_STANDBY), change);
+                StandbyFields.write(header(out, CHANGE_STANDBY), change);
             case BeginRestorePoint _ -> header(out, BEGIN_RESTORE_POINT);
             case KeepRestorePoints keep ->
                 RestorePointFields.writeKept(header(out, KEEP_RESTORE_POINTS).int64(keep.begun()), keep.kept());
@@ -193,26 +213,34 @@ public final class CommandCodec {
                 ? new RegisterBroker(BrokerFields.readV1(in))
                 : body(tag, version, in);
         in.requireEnd();
-        return command;
+        return version == VERSION ? HiddenKeyConversion.toTypedState(command) : command;
     }
 
     private static int latestVersion(int tag) {
-        return tag == REGISTER_BROKER || tag == CREATE_PARTITIONS || tag == ALTER_REASSIGNMENTS
-                ? CommandFormatV2.VERSION
-                : VERSION;
+        return switch (tag) {
+            case REGISTER_BROKER,
+                    CREATE_PARTITIONS,
+                    ALTER_REASSIGNMENTS,
+                    CREATE_TOPIC,
+                    ADOPT_TOPIC,
+                    CHANGE_CONFIGS -> CommandFormatV2.VERSION;
+            default -> VERSION;
+        };
     }
 
     private static MetadataCommand body(int tag, int version, MetadataReader in) {
         return switch (tag) {
             case CREATE_CLUSTER -> createCluster(in);
             case REGISTER_BROKER -> ClusterCommandFields.registerBroker(in);
-            case CREATE_TOPIC -> createTopic(in);
-            case CommandFormatV1.ADOPT_TOPIC -> new AdoptTopic(createTopic(in), in.int32(), in.int32(), in.int64());
+            case CREATE_TOPIC -> createTopic(in, version);
+            case ADOPT_TOPIC ->
+                new AdoptTopic(createTopic(in, version), in.int32(), in.int32(), in.int64());
             case DELETE_TOPIC -> new DeleteTopic(in.uuid());
             case CREATE_PARTITIONS -> createPartitions(in, version == CommandFormatV2.VERSION);
-            case CHANGE_CONFIGS -> new ChangeConfigs(in.list(MIN_CONFIG_CHANGE_BYTES, () -> configChange(in)));
+            case CHANGE_CONFIGS -> changeConfigs(in, version);
+            case CHANGE_STATE -> new ChangeState(StateFields.changes(in));
             case ALLOCATE_PRODUCER_IDS -> allocateProducerIds(in);
-            case CommandFormatV1.SKIP_PRODUCER_IDS -> new SkipProducerIds(in.int64());
+            case SKIP_PRODUCER_IDS -> new SkipProducerIds(in.int64());
             case CommandFormatV1.RECORD_UNKNOWN_TOPICS -> DeletedTopicFields.recordUnknown(in);
             case UNREGISTER_BROKER -> new UnregisterBroker(in.int32());
             case CHANGE_BROKER_STATE -> ClusterCommandFields.changeBrokerState(in);
@@ -250,7 +278,7 @@ public final class CommandCodec {
             case INHERIT_REMOTE_LOGS -> RemoteFields.inherit(in);
             case RECORD_REMOTE_SWEEPS -> RemoteFields.sweeps(in);
             case FORGET_REMOTE_FOLDER -> new ForgetRemoteFolder(in.string());
-            case CommandFormatV1.CHANGE_STANDBY -> StandbyFields.read(in);
+            case CHANGE_STANDBY -> StandbyFields.read(in);
             case BEGIN_RESTORE_POINT -> new BeginRestorePoint();
             case KEEP_RESTORE_POINTS -> new KeepRestorePoints(in.int64(), RestorePointFields.kept(in));
             case RECORD_ORIGIN -> new RecordOrigin(RestorePointFields.origin(in));
@@ -262,15 +290,25 @@ public final class CommandCodec {
         return out.int8(tag).int8(VERSION);
     }
 
-    private static MetadataWriter header(MetadataWriter out, int tag, boolean pins) {
-        return out.int8(tag).int8(pins ? CommandFormatV2.VERSION : VERSION);
+    private static MetadataWriter header(MetadataWriter out, int tag, boolean isVersion2) {
+        return out.int8(tag).int8(isVersion2 ? CommandFormatV2.VERSION : VERSION);
     }
 
-    private static void write(MetadataWriter out, CreateTopic create) {
+    private static void write(MetadataWriter out, CreateTopic create, boolean isTyped) {
         out.string(create.name())
                 .uuid(create.id())
                 .list(create.assignment(), out::ints)
                 .strings(create.configs());
+        if (isTyped) {
+            StateFields.write(out, create.state());
+        }
+    }
+
+    private static void write(MetadataWriter out, ChangeConfigs change, boolean isTyped) {
+        out.list(change.changes(), each -> write(out, each));
+        if (isTyped) {
+            StateFields.write(out, change.state());
+        }
     }
 
     private static void write(MetadataWriter out, CreatePartitions create) {
@@ -281,8 +319,8 @@ public final class CommandCodec {
         out.int32(change.brokerId()).uuid(change.directory()).bool(change.mayVote());
     }
 
-    private static void write(MetadataWriter out, AdoptTopic adopt) {
-        write(out, adopt.topic());
+    private static void write(MetadataWriter out, AdoptTopic adopt, boolean isTyped) {
+        write(out, adopt.topic(), isTyped);
         out.int32(adopt.firstNew()).int32(adopt.leaderEpoch()).int64(adopt.nextProducerId());
     }
 
@@ -295,11 +333,17 @@ public final class CommandCodec {
         return new CreateCluster(clusterId, in.int32());
     }
 
-    private static CreateTopic createTopic(MetadataReader in) {
+    private static CreateTopic createTopic(MetadataReader in, int version) {
         String name = in.string();
         Uuid id = in.uuid();
         List<List<Integer>> assignment = in.list(MIN_LIST_BYTES, in::ints);
-        return new CreateTopic(name, id, assignment, in.strings());
+        return new CreateTopic(
+                name, id, assignment, in.strings(), version == VERSION ? ClusterState.EMPTY : StateFields.state(in));
+    }
+
+    private static ChangeConfigs changeConfigs(MetadataReader in, int version) {
+        List<ConfigChange> changes = in.list(MIN_CONFIG_CHANGE_BYTES, () -> configChange(in));
+        return new ChangeConfigs(changes, version == VERSION ? List.of() : StateFields.changes(in));
     }
 
     private static MetadataCommand createPartitions(MetadataReader in, boolean pins) {

@@ -3,10 +3,12 @@ package io.millrace.metadata.codec;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.legacy.HiddenKeyConversion;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.remote.RemoteImage;
 import java.nio.ByteBuffer;
@@ -22,8 +24,8 @@ import org.pcollections.PMap;
 import org.pcollections.TreePVector;
 
 /**
- * Encodes and decodes cluster images. Writes the oldest of {@link ImageFormatV2} to {@link ImageFormatV8}
- * that can hold the image. Also reads {@link ImageFormatV1}. Thread-safe.
+ * Encodes and decodes cluster images. Writes {@link ImageFormatV9}. Below its feature level it writes the oldest of versions 2 to 8 that
+ * can hold the image, so that older brokers can read it. Reads all versions. Thread-safe.
  */
 public final class ImageCodec {
     private static final Comparator<ConfigResource> BY_TYPE_AND_NAME =
@@ -32,10 +34,15 @@ public final class ImageCodec {
     private ImageCodec() {}
 
     public static byte[] encode(ClusterImage image) {
+        return image.featureLevel() >= FeatureLevel.TYPED_STATE
+                ? encode(image, ImageFormatV9.VERSION)
+                : encode(HiddenKeyConversion.toHiddenKeys(image), format(image));
+    }
+
+    private static byte[] encode(ClusterImage image, int format) {
         MetadataWriter out = new MetadataWriter();
         Map<ConfigResource, PMap<String, String>> configs = new TreeMap<>(BY_TYPE_AND_NAME);
         configs.putAll(image.configs());
-        int format = format(image);
         out.int8(format)
                 .int64(image.version())
                 .uuid(image.clusterId())
@@ -68,6 +75,10 @@ public final class ImageCodec {
         if (format >= ImageFormatV8.VERSION) {
             UserFields.write(out, image.access().groups());
         }
+        if (format >= ImageFormatV9.VERSION) {
+            StateFields.write(out, image.state());
+            StateFields.write(out, image.deleted());
+        }
         return out.toBytes();
     }
 
@@ -97,7 +108,7 @@ public final class ImageCodec {
     public static ClusterImage decode(ByteBuffer bytes) {
         MetadataReader in = new MetadataReader(bytes);
         int format = in.int8();
-        if (format < ImageFormatV1.VERSION || format > ImageFormatV8.VERSION) {
+        if (format < ImageFormatV1.VERSION || format > ImageFormatV9.VERSION) {
             throw MetadataFormatException.newer("Format " + format + " of metadata images");
         }
         boolean isV1 = format == ImageFormatV1.VERSION;
@@ -134,6 +145,10 @@ public final class ImageCodec {
         if (format >= ImageFormatV8.VERSION) {
             image = image.withAccess(image.access().withGroups(UserFields.groups(in)), image.features());
         }
+        image = format >= ImageFormatV9.VERSION
+                ? image.withConfigs(configs, StateFields.state(in))
+                        .withDeleted(StateFields.deleted(in, image.deleted()))
+                : HiddenKeyConversion.toTypedState(image);
         in.requireEnd();
         return image;
     }

@@ -2,6 +2,7 @@ package io.millrace.metadata.codec;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
@@ -63,6 +64,18 @@ final class MetadataWriter {
         int32(values.size());
         values.forEach(writeElement);
         return this;
+    }
+
+    /** Writes elements that have no order as a list, in the order of their bytes. */
+    <T> MetadataWriter sortedByBytes(Collection<T> values, BiConsumer<MetadataWriter, T> writeElement) {
+        List<byte[]> elements = new ArrayList<>();
+        for (T value : values) {
+            MetadataWriter element = new MetadataWriter();
+            writeElement.accept(element, value);
+            elements.add(element.toBytes());
+        }
+        elements.sort(Arrays::compareUnsigned);
+        return list(elements, element -> ensureRoom(element.length).put(element));
     }
 
     MetadataWriter ints(List<Integer> values) {

@@ -1,7 +1,5 @@
 package io.millrace.metadata.command;
 
-import static io.millrace.metadata.ElectionSettings.ALL_BROKERS;
-
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.CommandResult;
@@ -13,14 +11,13 @@ import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.SetFeatureVersions;
 import io.millrace.metadata.MetadataCommand.SkipProducerIds;
 import io.millrace.metadata.MetadataLog.Applied;
-import io.millrace.metadata.MinInSyncDefault;
-import io.millrace.metadata.RackSettings;
 import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.move.MoveImage;
+import io.millrace.metadata.state.StateScope.Single;
 import io.millrace.protocol.RecordImport;
-import java.util.Map;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -57,13 +54,10 @@ final class ClusterCommands {
         }
         ImageBuilder next = ImageBuilder.of(image);
         if (command.featureLevel() >= FeatureLevel.DISK_FAULTS) {
-            Map<String, String> ofRacks =
-                    command.featureLevel() >= FeatureLevel.RACK_TRAFFIC ? RackSettings.OF_NEW_CLUSTER : Map.of();
-            next.configs(
-                    ALL_BROKERS,
-                    image.configs(ALL_BROKERS)
-                            .plusAll(MinInSyncDefault.OF_NEW_CLUSTER)
-                            .plusAll(ofRacks));
+            next.state(StateParts.MIN_IN_SYNC_BY_REPLICAS.set(Single.KEY, true));
+        }
+        if (command.featureLevel() >= FeatureLevel.RACK_TRAFFIC) {
+            next.state(StateParts.READS_IN_RACK.set(Single.KEY, true));
         }
         return next.cluster(command.clusterId(), command.featureLevel())
                 .moves(none -> command.featureLevel() >= FeatureLevel.SELF_REPAIR ? MoveImage.OF_NEW_CLUSTER : none)
@@ -104,7 +98,7 @@ final class ClusterCommands {
             return new Applied(image, new CommandResult.Done());
         }
         return atLevel(image, command.level())
-                .configs(ALL_BROKERS, image.configs(ALL_BROKERS).plusAll(MinInSyncDefault.OF_NEW_CLUSTER))
+                .state(StateParts.MIN_IN_SYNC_BY_REPLICAS.set(Single.KEY, true))
                 .done();
     }
 

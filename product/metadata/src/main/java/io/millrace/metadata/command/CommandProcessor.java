@@ -5,6 +5,7 @@ import io.millrace.metadata.CommandResult;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.RefusedCommandException;
+import java.util.List;
 
 /**
  * The replicated state machine: applies a command to a cluster image. Pure and deterministic, so that all brokers get the same image, and
@@ -39,6 +40,8 @@ public final class CommandProcessor {
                 case MetadataCommand.DeleteTopic delete -> TopicCommands.delete(image, delete);
                 case MetadataCommand.CreatePartitions create -> TopicCommands.createPartitions(image, create);
                 case MetadataCommand.ChangeConfigs change -> ConfigCommands.change(image, change);
+                case MetadataCommand.ChangeState change ->
+                    ConfigCommands.change(image, new MetadataCommand.ChangeConfigs(List.of(), change.changes()));
                 case MetadataCommand.AllocateProducerIds allocate ->
                     ClusterCommands.allocateProducerIds(image, allocate);
                 case MetadataCommand.SkipProducerIds skip -> ClusterCommands.skipProducerIds(image, skip);

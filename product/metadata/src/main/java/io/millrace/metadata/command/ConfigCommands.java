@@ -3,17 +3,13 @@ package io.millrace.metadata.command;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.FullDisks;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog.Applied;
-import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
-import io.millrace.metadata.SlowBrokers;
 import io.millrace.metadata.TopicImage;
-import io.millrace.metadata.config.AgreedStore;
 import io.millrace.metadata.config.keys.BrokerAclKeys;
 import io.millrace.metadata.team.TeamRules;
 import java.util.Collection;
@@ -25,7 +21,7 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.pcollections.PMap;
 
-/** Applies changes of dynamic configuration. The handler that built the command has validated the values. */
+/** Applies changes of dynamic configuration and of typed state. The handler that built the command has validated the values. */
 final class ConfigCommands {
     private ConfigCommands() {}
 
@@ -34,22 +30,24 @@ final class ConfigCommands {
         for (ConfigChange change : command.changes()) {
             requireValid(image, change.resource());
             PMap<String, String> before = changed.getOrDefault(change.resource(), image.configs(change.resource()));
-            PMap<String, String> after = before.minusAll(change.remove()).plusAll(change.set());
-            changed.put(change.resource(), AgreedStore.keep(image, before, AgreedBrokerKey.keep(before, after)));
+            changed.put(change.resource(), before.minusAll(change.remove()).plusAll(change.set()));
         }
         ImageBuilder next = ImageBuilder.of(image);
         changed.forEach(next::configs);
-        changed.forEach((resource, values) -> {
-            if (resource.type() == ConfigResource.Type.GROUP
-                    && !values.isEmpty()
-                    && image.configs(resource).isEmpty()) {
-                TeamRules.requireGroupConfigs(image, next.image(), resource.name());
-            }
-        });
+        StateCommands.change(image, next, command.state());
+        Stream.concat(
+                        changed.keySet().stream()
+                                .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
+                                .map(ConfigResource::name),
+                        command.state().stream().flatMap(change -> change.group().stream()))
+                .forEach(group -> TeamRules.requireGroupConfigs(image, next.image(), group));
         if (image.featureLevel() >= FeatureLevel.CLUSTER) {
             command.changes().stream()
                     .filter(ConfigCommands::affectsElections)
                     .forEach(change -> updatePartitions(next, change.resource()));
+            if (StateCommands.affectElections(command.state())) {
+                updatePartitions(next, ElectionSettings.ALL_BROKERS);
+            }
         }
         if (image.featureLevel() >= FeatureLevel.ACCESS
                 && command.changes().stream().anyMatch(ConfigCommands::addsSuperUsers)) {
@@ -66,10 +64,7 @@ final class ConfigCommands {
 
     private static boolean affectsElections(ConfigChange change) {
         return Stream.concat(change.set().keySet().stream(), change.remove().stream())
-                .anyMatch(key -> ElectionSettings.KEYS.contains(key)
-                        || MinInSyncDefault.isMark(key)
-                        || FullDisks.isMark(key)
-                        || SlowBrokers.isMark(key));
+                .anyMatch(ElectionSettings.KEYS::contains);
     }
 
     /**
@@ -106,7 +101,7 @@ final class ConfigCommands {
         }
     }
 
-    private static void requireTopic(ClusterImage image, String name) {
+    static void requireTopic(ClusterImage image, String name) {
         if (!image.topics().containsKey(name)) {
             throw new RefusedCommandException(
                     Errors.UNKNOWN_TOPIC_OR_PARTITION, "The topic '" + name + "' does not exist.");

@@ -137,7 +137,7 @@ final class DeletedReplicas {
 
     private static void update(ImageBuilder next, Kept before, TopicImage topic) {
         if (!topic.equals(before.topic())) {
-            Kept after = new Kept(topic, before.configs(), before.deletedMs());
+            Kept after = before.withPartitionsOf(topic);
             DeletedTopics deleted = next.image().deleted();
             next.deleted(isRestorable(after) ? deleted.with(after) : deleted.without(topic.id()));
         }

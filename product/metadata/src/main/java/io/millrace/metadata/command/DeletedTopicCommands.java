@@ -16,9 +16,11 @@ import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.RefusedCommandException;
 import io.millrace.metadata.TopicImage;
+import io.millrace.metadata.legacy.HiddenKeyConversion;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.move.MoveImage.AutomaticMove;
 import io.millrace.metadata.move.MoveKind;
+import io.millrace.metadata.state.ClusterState;
 import io.millrace.metadata.team.TeamLimits;
 import io.millrace.metadata.team.TeamRules;
 import java.util.ArrayList;
@@ -54,9 +56,14 @@ final class DeletedTopicCommands {
         long timeMs = sameName.isEmpty()
                 ? command.timeMs()
                 : Math.max(command.timeMs(), sameName.getLast().deletedMs() + 1);
+        ClusterState state = image.state().ofTopic(topic.name());
         Kept kept = new Kept(
                 DeletedReplicas.withoutLeaders(topic, image.featureLevel()),
                 image.configs(resource(topic.name())),
+                state,
+                image.featureLevel() < FeatureLevel.TYPED_STATE
+                        ? HiddenKeyConversion.keptBytes(state)
+                        : DeletedTopics.heapBytesOf(state),
                 timeMs);
         DeletedTopics deleted = image.deleted()
                 .with(topic.id(), deletions(image, topic, timeMs))
@@ -132,6 +139,7 @@ final class DeletedTopicCommands {
         }
         ImageBuilder next = ImageBuilder.of(image)
                 .configs(resource(name), kept.configs())
+                .stateOfTopic(name, kept.state())
                 .deleted(image.deleted().without(kept.id()).with(id, deletions));
         TopicImage topic = new TopicImage(name, id, DeletedReplicas.restored(next.image(), kept, name));
         next.topic(topic);

@@ -2,28 +2,24 @@ package io.millrace.metadata.command;
 
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataCommand.ReplicaTarget;
 import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
+import io.millrace.metadata.StateParts;
+import io.millrace.metadata.state.StateChange;
+import io.millrace.metadata.state.StatePart;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.apache.kafka.common.config.ConfigResource;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Marks topics whose replication factor was set by a user. The controller adds no replicas to them when the cluster grows (decision 0014).
- *
- * <p>The mark is stored with the topic's configuration, under a name that clients neither see nor set. Its value is the replication factor, or
- * {@code true} if the topic keeps the replicas that it has.
  */
 public final class ExplicitReplicationFactor {
-    private static final String MARK = "millrace.replicas.chosen";
-    private static final String CURRENT = "true";
+    private static final StatePart<String, Integer> MARKS = StateParts.CHOSEN_REPLICATION_FACTORS;
 
     private ExplicitReplicationFactor() {}
 
@@ -34,16 +30,7 @@ public final class ExplicitReplicationFactor {
      * @return 0 to leave the replicas as they are
      */
     public static int targetFactor(ClusterImage image, String topic, int defaultFactor) {
-        String mark = mark(image, topic);
-        if (mark == null) {
-            return defaultFactor;
-        }
-        return mark.equals(CURRENT) ? 0 : Integer.parseInt(mark);
-    }
-
-    private static @Nullable String mark(ClusterImage image, String topic) {
-        return image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic))
-                .get(MARK);
+        return image.state().get(MARKS, topic).orElse(defaultFactor);
     }
 
     /**
@@ -55,7 +42,7 @@ public final class ExplicitReplicationFactor {
      * @param targets reassignments that succeeded
      * @param canHostReplicas whether a broker can get new replicas: dropping a replica from such a broker is a decision of the user
      */
-    public static List<ChangeConfigs> preserve(
+    public static List<ChangeState> preserve(
             ClusterImage image, List<ReplicaTarget> targets, Predicate<BrokerRegistration> canHostReplicas) {
         Map<String, Integer> factors = new TreeMap<>();
         for (ReplicaTarget target : targets) {
@@ -70,7 +57,7 @@ public final class ExplicitReplicationFactor {
             });
         }
         return factors.entrySet().stream()
-                .map(topic -> new ChangeConfigs(List.of(restoreMark(image, topic.getKey(), topic.getValue()))))
+                .map(topic -> new ChangeState(restoreMark(image, topic.getKey(), topic.getValue())))
                 .toList();
     }
 
@@ -94,22 +81,12 @@ public final class ExplicitReplicationFactor {
                 : PartitionChangeBuilder.without(partition.targetReplicas(), target.replicas());
     }
 
-    private static ConfigChange restoreMark(ClusterImage image, String topic, int factor) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        if (mark(image, topic) == null) {
-            return new ConfigChange(resource, Map.of(), List.of(MARK));
-        }
-        int restored = Math.max(factor, targetFactor(image, topic, 0));
-        return new ConfigChange(resource, Map.of(MARK, Integer.toString(restored)), List.of());
+    private static StateChange<String, Integer> restoreMark(ClusterImage image, String topic, int factor) {
+        return MARKS.change(topic, image.state().get(MARKS, topic).map(chosen -> Math.max(factor, chosen)));
     }
 
-    /** Marks a new topic in the configuration that it will be created with. */
-    public static void markExplicit(Map<String, String> configs) {
-        configs.put(MARK, CURRENT);
-    }
-
-    static void markExplicit(ImageBuilder next, String topic) {
-        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-        next.configs(resource, next.image().configs(resource).plus(MARK, CURRENT));
+    /** Marks a topic, so that it keeps the replicas that it has. */
+    public static StateChange<String, Integer> mark(String topic) {
+        return MARKS.set(topic, 0);
     }
 }

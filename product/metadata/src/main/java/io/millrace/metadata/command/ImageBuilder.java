@@ -16,6 +16,9 @@ import io.millrace.metadata.access.AccessImage;
 import io.millrace.metadata.move.MoveImage;
 import io.millrace.metadata.remote.RemoteImage;
 import io.millrace.metadata.remote.RemoteTopic;
+import io.millrace.metadata.state.ClusterState;
+import io.millrace.metadata.state.StateChange;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -37,6 +40,7 @@ final class ImageBuilder {
     private final Map<String, Set<Integer>> changedPartitions = new HashMap<>();
 
     private final Set<ConfigResource> changedConfigs = new HashSet<>();
+    private final List<StateChange<?, ?>> changedState = new ArrayList<>();
     private final Set<Integer> changedBrokers = new HashSet<>();
     private final Map<String, Set<Integer>> changedRemoteLogs = new HashMap<>();
     private Uuid clusterId;
@@ -46,6 +50,7 @@ final class ImageBuilder {
     private PMap<String, TopicImage> topics;
     private PMap<Uuid, String> topicNames;
     private PMap<ConfigResource, PMap<String, String>> configs;
+    private ClusterState state;
     private long nextProducerId;
     private PMap<String, PMap<ScramMechanism, StoredScramCredential>> users;
     private AccessImage access;
@@ -64,6 +69,7 @@ final class ImageBuilder {
         topics = before.topics();
         topicNames = before.topicNames();
         configs = before.configs();
+        state = before.state();
         nextProducerId = before.nextProducerId();
         users = before.users();
         access = before.access();
@@ -160,6 +166,7 @@ final class ImageBuilder {
         topics = topics.minus(topic.name());
         topicNames = topicNames.minus(topic.id());
         moves = moves.withoutMoves(topic.id());
+        state.ofTopic(topic.name()).entries().forEach(entry -> state(entry.removal()));
         return configs(new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), null);
     }
 
@@ -169,6 +176,23 @@ final class ImageBuilder {
             changedConfigs.add(resource);
         }
         configs = values == null || values.isEmpty() ? configs.minus(resource) : configs.plus(resource, values);
+        return this;
+    }
+
+    ImageBuilder state(StateChange<?, ?> change) {
+        changedState.add(change);
+        state = state.with(change);
+        return this;
+    }
+
+    /** The state with the changes so far. */
+    ClusterState state() {
+        return state;
+    }
+
+    /** Gives a new topic its entries. They may be those of a topic with another name. */
+    ImageBuilder stateOfTopic(String topic, ClusterState entries) {
+        entries.entries().forEach(entry -> state(entry.inTopic(topic)));
         return this;
     }
 
@@ -227,6 +251,7 @@ final class ImageBuilder {
                 topics,
                 topicNames,
                 configs,
+                state,
                 nextProducerId,
                 users,
                 access,
@@ -247,7 +272,13 @@ final class ImageBuilder {
         return new Applied(
                 image(),
                 result,
-                new ImageDelta(changedTopics, changedPartitions, changedConfigs, changedBrokers, changedRemoteLogs));
+                new ImageDelta(
+                        changedTopics,
+                        changedPartitions,
+                        changedConfigs,
+                        changedState,
+                        changedBrokers,
+                        changedRemoteLogs));
     }
 
     private void recordDiscardedTopics() {
@@ -275,6 +306,7 @@ final class ImageBuilder {
         changedConfigs.stream()
                 .filter(resource -> resource.type() == ConfigResource.Type.TOPIC)
                 .forEach(resource -> names.add(resource.name()));
+        changedState.forEach(change -> change.topic().ifPresent(names::add));
         remote = RemoteTopics.follow(before, image(), names);
         for (String name : names) {
             TopicImage topic = topics.get(name);
@@ -292,6 +324,7 @@ final class ImageBuilder {
         boolean hasChanged = !changedTopics.isEmpty()
                 || !changedBrokers.isEmpty()
                 || !changedConfigs.isEmpty()
+                || !changedState.isEmpty()
                 || !moves.equals(before.moves())
                 || !changedRemoteLogs.isEmpty()
                 || !remote.equals(before.remote())

@@ -44,8 +44,7 @@ public final class QuorumRecoveryImage {
         image.topics().values().forEach(topic -> next.topic(skipEpochs(topic, epochs)));
         DeletedTopics deleted = image.deleted();
         for (DeletedTopics.Kept kept : image.deleted().kept().values()) {
-            deleted = deleted.with(
-                    new DeletedTopics.Kept(skipEpochs(kept.topic(), epochs), kept.configs(), kept.deletedMs()));
+            deleted = deleted.with(kept.withPartitionsOf(skipEpochs(kept.topic(), epochs)));
         }
         return next.deleted(deleted).image().withVersion(image.version() + skipped);
     }

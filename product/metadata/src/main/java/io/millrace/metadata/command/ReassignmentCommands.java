@@ -14,8 +14,10 @@ import io.millrace.metadata.PartitionChangeBuilder;
 import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.PartitionImage.Reassignment;
 import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.TopicImage;
 import io.millrace.metadata.config.PinnedReplicas;
+import io.millrace.metadata.state.PinnedPartitions;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -23,7 +25,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
 /**
@@ -56,8 +57,7 @@ final class ReassignmentCommands {
         int before = pinned.cardinality();
         pinned.or(partitions);
         if (pinned.cardinality() > before) {
-            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-            next.configs(resource, image.configs(resource).plus(PinnedReplicas.KEY, PinnedReplicas.format(pinned)));
+            next.state(StateParts.PINNED_PARTITIONS.set(topic, PinnedPartitions.of(pinned)));
         }
     }
 
@@ -91,7 +91,7 @@ final class ReassignmentCommands {
         next.moves(all -> all.withoutMove(topic.id(), target.partition()));
         if (after.targetReplicas().size() < before.targetReplicas().size()) {
             // The controller would otherwise add the removed replicas again.
-            ExplicitReplicationFactor.markExplicit(next, topic.name());
+            next.state(ExplicitReplicationFactor.mark(topic.name()));
         }
         return new PartitionResult(topic.name(), topic.id(), target.partition(), Errors.NONE, null, after);
     }

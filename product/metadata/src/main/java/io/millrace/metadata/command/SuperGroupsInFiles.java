@@ -1,31 +1,22 @@
 package io.millrace.metadata.command;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.ChangeState;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.state.GroupNames;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.security.auth.KafkaPrincipal;
 
 /**
  * The groups that {@code super.users} in the configuration files of brokers has named before groups could match. They stay inactive
  * until an administrator activates them, also when the last ACL for them is deleted.
- *
- * <p>They are stored with the configuration of all brokers, under names that clients neither see nor set.
  */
 public final class SuperGroupsInFiles {
-    private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
-    private static final String PREFIX = "millrace.super.groups.on.broker.";
-    /** As in {@code super.users}, so no name contains it. */
-    private static final String SEPARATOR = ";";
-
     private SuperGroupsInFiles() {}
 
     public static Set<String> in(ClusterImage image) {
@@ -35,13 +26,13 @@ public final class SuperGroupsInFiles {
     }
 
     private static Set<String> of(ClusterImage image, int broker) {
-        return Stream.ofNullable(image.configs(ALL_BROKERS).get(PREFIX + broker))
-                .flatMap(names -> Stream.of(names.split(SEPARATOR, -1)))
+        return image.state().get(StateParts.SUPER_GROUPS_IN_FILE, broker).stream()
+                .flatMap(groups -> groups.names().stream())
                 .collect(Collectors.toSet());
     }
 
     /** The command of a starting broker; empty if its groups are stored already. It adds the inactive ones, and drops those that have left the file. */
-    public static Optional<ChangeConfigs> announce(ClusterImage image, int broker, Set<KafkaPrincipal> superUsers) {
+    public static Optional<ChangeState> announce(ClusterImage image, int broker, Set<KafkaPrincipal> superUsers) {
         Set<String> stored = of(image, broker);
         Set<String> groups = superUsers.stream()
                 .flatMap(principal -> UserGroups.name(principal.toString()).stream())
@@ -51,10 +42,9 @@ public final class SuperGroupsInFiles {
         if (groups.equals(stored)) {
             return Optional.empty();
         }
-        String key = PREFIX + broker;
-        return Optional.of(new ChangeConfigs(List.of(
+        return Optional.of(new ChangeState(
                 groups.isEmpty()
-                        ? new ConfigChange(ALL_BROKERS, Map.of(), List.of(key))
-                        : new ConfigChange(ALL_BROKERS, Map.of(key, String.join(SEPARATOR, groups)), List.of()))));
+                        ? StateParts.SUPER_GROUPS_IN_FILE.remove(broker)
+                        : StateParts.SUPER_GROUPS_IN_FILE.set(broker, new GroupNames(List.copyOf(groups)))));
     }
 }

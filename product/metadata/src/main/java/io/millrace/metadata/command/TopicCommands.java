@@ -49,6 +49,7 @@ final class TopicCommands {
         return ImageBuilder.of(image)
                 .topic(new TopicImage(name, command.id(), partitions))
                 .configs(new ConfigResource(ConfigResource.Type.TOPIC, name), HashTreePMap.from(command.configs()))
+                .stateOfTopic(name, command.state())
                 .done();
     }
 
@@ -70,7 +71,9 @@ final class TopicCommands {
                 requireUnusedId(image, topic.id());
             }
             next.configs(
-                    new ConfigResource(ConfigResource.Type.TOPIC, topic.name()), HashTreePMap.from(adopted.configs()));
+                            new ConfigResource(ConfigResource.Type.TOPIC, topic.name()),
+                            HashTreePMap.from(adopted.configs()))
+                    .stateOfTopic(topic.name(), adopted.state());
         }
         for (List<Integer> replicas : adopted.assignment()) {
             ReplicaAssignments.requireValid(image, replicas);

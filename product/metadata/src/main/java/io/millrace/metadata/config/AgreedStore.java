@@ -1,73 +1,50 @@
 package io.millrace.metadata.config;
 
-import static io.millrace.metadata.ElectionSettings.ALL_BROKERS;
-
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.FeatureLevel;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.ChangeState;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.config.keys.BrokerRemoteKeys;
+import io.millrace.metadata.state.StateChange;
+import io.millrace.metadata.state.StateScope.Single;
+import io.millrace.metadata.state.StoreMarker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.apache.kafka.common.config.ConfigResource;
-import org.pcollections.PMap;
 
 /**
  * Decides whether the brokers use the same object store. Each broker announces its {@code remote.storage.url}. When all have the same,
- * one of them writes a {@link Marker}. The URL can change until the store has records of a topic. Pure.
- *
- * <p>Both are stored with the configuration of brokers, under names that clients neither see nor set.
+ * one of them writes a {@link StoreMarker}. The URL can change until the store has records of a topic. Pure.
  */
 public final class AgreedStore {
-    private static final String URL = "millrace.remote.url";
-    private static final String MARKER = "millrace.remote.marker";
-
     private AgreedStore() {}
 
-    /** An object that identifies the store. The same URL can lead to different ones: by another endpoint, or by a missing mount. */
-    public record Marker(String url, String key) {
-        public ChangeConfigs proposal() {
-            return new ChangeConfigs(
-                    List.of(new ConfigChange(ALL_BROKERS, Map.of(MARKER, url + ' ' + key), List.of())));
-        }
+    /** The first proposal wins. */
+    public static ChangeState proposal(StoreMarker marker) {
+        return new ChangeState(StateParts.STORE_MARKER.set(Single.KEY, marker));
     }
 
-    public static Optional<Marker> marker(ClusterImage image) {
-        return Optional.ofNullable(image.configs(ALL_BROKERS).get(MARKER))
-                .map(text -> new Marker(text.substring(0, text.indexOf(' ')), text.substring(text.indexOf(' ') + 1)));
-    }
-
-    /** Undoes a change of the marker: the first proposal wins, and it is removed only while the store has no records. */
-    public static PMap<String, String> keep(
-            ClusterImage image, PMap<String, String> before, PMap<String, String> after) {
-        String marker = before.get(MARKER);
-        return marker == null || (!after.containsKey(MARKER) && !hasRemoteRecords(image))
-                ? after
-                : after.plus(MARKER, marker);
+    public static Optional<StoreMarker> marker(ClusterImage image) {
+        return image.state().get(StateParts.STORE_MARKER);
     }
 
     /** Returns the command that announces the URL of a broker, unless the cluster knows it or is below the feature level. */
-    public static Optional<ChangeConfigs> announcement(ClusterImage image, int brokerId, Optional<String> url) {
+    public static Optional<ChangeState> announcement(ClusterImage image, int brokerId, Optional<String> url) {
         if (image.featureLevel() < FeatureLevel.TIERED_STORAGE
                 || announced(image, brokerId).equals(url)) {
             return Optional.empty();
         }
-        List<ConfigChange> changes = new ArrayList<>();
-        changes.add(new ConfigChange(
-                resource(brokerId),
-                url.map(own -> Map.of(URL, own)).orElse(Map.of()),
-                url.isPresent() ? List.of() : List.of(URL)));
+        List<StateChange<?, ?>> changes = new ArrayList<>();
+        changes.add(StateParts.STORE_URLS.change(brokerId, url));
         if (marker(image)
                 .filter(marker -> !url.equals(Optional.of(marker.url())))
                 .isPresent()) {
-            changes.add(new ConfigChange(ALL_BROKERS, Map.of(), List.of(MARKER)));
+            changes.add(StateParts.STORE_MARKER.remove(Single.KEY));
         }
-        return Optional.of(new ChangeConfigs(changes));
+        return Optional.of(new ChangeState(changes));
     }
 
     /** Returns why a broker with this URL must not run: it could not serve the tiered topics, or would scatter their records. */
@@ -105,16 +82,12 @@ public final class AgreedStore {
                         + " has " + announced(image, id).orElse("none") + ". Start all brokers with the same value");
     }
 
-    private static boolean hasRemoteRecords(ClusterImage image) {
+    public static boolean hasRemoteRecords(ClusterImage image) {
         return image.remote().topics().values().stream()
                 .anyMatch(topic -> !topic.partitions().isEmpty());
     }
 
     private static Optional<String> announced(ClusterImage image, int brokerId) {
-        return Optional.ofNullable(image.configs(resource(brokerId)).get(URL));
-    }
-
-    private static ConfigResource resource(int brokerId) {
-        return new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(brokerId));
+        return image.state().get(StateParts.STORE_URLS, brokerId);
     }
 }

@@ -101,7 +101,6 @@ public record ConfigChangePlanner(EffectiveConfig effective) {
         return switch (resource.type()) {
             case TOPIC -> TopicConfigs.find(name).isPresent();
             case BROKER -> EffectiveConfig.brokerKey(name).isPresent();
-            case GROUP -> !GroupConfigs.HIDDEN.contains(name);
             default -> true;
         };
     }

@@ -2,7 +2,7 @@ package io.millrace.metadata.config;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ElectionSettings;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.config.DescribedConfig.Synonym;
 import io.millrace.metadata.config.keys.BrokerClusterKeys;
@@ -117,7 +117,7 @@ public record EffectiveConfig(int brokerId, StaticConfig staticConfig) {
     }
 
     /** The command that tells the cluster about the min.insync.replicas in this broker's file, if elections need to know. */
-    public Optional<ChangeConfigs> announceMinInSync(ClusterImage image) {
+    public Optional<ChangeState> announceMinInSync(ClusterImage image) {
         boolean isOne = staticConfig.values().containsKey(MIN_IN_SYNC)
                 && staticValues(staticConfig).intValue(MIN_IN_SYNC) == 1;
         return MinInSyncDefault.announce(image, brokerId, isOne);

@@ -2,8 +2,10 @@ package io.millrace.metadata.team;
 
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.RefusedCommandException;
+import io.millrace.metadata.StateParts;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.quota.ClientQuotaEntity;
@@ -36,6 +38,9 @@ public final class TeamRules {
      * @param before the image before the command
      */
     public static void requireGroupConfigs(ClusterImage before, ClusterImage after, String group) {
+        if (hasSettings(before, group) || !hasSettings(after, group)) {
+            return;
+        }
         for (TeamLimits team : TeamLimits.forName(after, group)) {
             long count = team.has(TeamLimits.GROUPS) ? configuredGroups(after, team) : 0;
             if (count > team.limit(TeamLimits.GROUPS)) {
@@ -47,10 +52,18 @@ public final class TeamRules {
         }
     }
 
+    private static boolean hasSettings(ClusterImage image, String group) {
+        return image.configs().containsKey(new ConfigResource(ConfigResource.Type.GROUP, group))
+                || image.state().has(StateParts.DEAD_LETTER_USERS, group);
+    }
+
     private static long configuredGroups(ClusterImage image, TeamLimits team) {
-        return image.configs().keySet().stream()
-                .filter(resource -> resource.type() == ConfigResource.Type.GROUP
-                        && resource.name().startsWith(team.prefix()))
+        Stream<String> configured = image.configs().keySet().stream()
+                .filter(resource -> resource.type() == ConfigResource.Type.GROUP)
+                .map(ConfigResource::name);
+        return Stream.concat(configured, image.state().keys(StateParts.DEAD_LETTER_USERS).stream())
+                .filter(group -> group.startsWith(team.prefix()))
+                .distinct()
                 .count();
     }
 

@@ -8,6 +8,7 @@ import io.millrace.metadata.BrokerRegistration.Endpoint;
 import io.millrace.metadata.BrokerState;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
@@ -71,7 +72,7 @@ class CodecTest {
             new StoredScramCredential(4096, new byte[] {1}, new byte[] {2, 3}, new byte[] {4});
     private static final String CREDENTIAL_BYTES = "00001000" + "0000000101" + "000000020203" + "0000000104";
 
-    /** Commands with their bytes in the latest format. These must never change. */
+    /** Commands with their bytes at feature level 11. These must never change. */
     static Stream<Arguments> commands() {
         BrokerRegistration broker = new BrokerRegistration(
                 3,
@@ -154,7 +155,7 @@ class CodecTest {
     @ParameterizedTest
     @MethodSource({"commands", "userCommands"})
     void encodesAndDecodesCommands(MetadataCommand command, String hex) {
-        byte[] encoded = CommandCodec.encode(command);
+        byte[] encoded = CommandCodec.encode(command, FeatureLevel.TYPED_STATE - 1);
         assertThat(HexFormat.of().formatHex(encoded)).isEqualTo(hex);
         assertThat(CommandCodec.decode(ByteBuffer.wrap(encoded))).isEqualTo(command);
     }

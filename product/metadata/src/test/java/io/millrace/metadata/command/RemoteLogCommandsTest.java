@@ -95,7 +95,7 @@ class RemoteLogCommandsTest {
         ClusterImage before = cluster.image();
         Applied applied = CommandProcessor.apply(before, commit(log(0, 10)));
         assertThat(applied.delta())
-                .isEqualTo(new ImageDelta(Set.of(), Map.of(), Set.of(), Set.of(), Map.of("t", Set.of(0))))
+                .isEqualTo(new ImageDelta(Set.of(), Map.of(), Set.of(), List.of(), Set.of(), Map.of("t", Set.of(0))))
                 .isEqualTo(ImageDelta.between(before, applied.image()));
         assertThat(applied.image().topics()).isSameAs(before.topics());
 

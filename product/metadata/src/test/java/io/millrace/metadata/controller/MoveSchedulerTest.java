@@ -10,6 +10,7 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataCommand.AlterReassignments;
 import io.millrace.metadata.MetadataCommand.ChangeBrokerState;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataCommand.CreateCluster;
 import io.millrace.metadata.MetadataCommand.CreateTopic;
@@ -19,8 +20,8 @@ import io.millrace.metadata.RandomCommands;
 import io.millrace.metadata.command.CommandProcessor;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import io.millrace.metadata.controller.MissingReplicaPlacement.Factors;
+import io.millrace.metadata.state.ClusterState;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -112,9 +113,8 @@ class MoveSchedulerTest {
     void addsMissingReplicasAndMakesNewBrokersPreferredLeaders() {
         createTopic(List.of(List.of(0), List.of(0), List.of(0), List.of(0)));
         apply(new CreateTopic("__consumer_offsets", new Uuid(3, 3), List.of(List.of(0)), Map.of()));
-        Map<String, String> explicit = new HashMap<>();
-        ExplicitReplicationFactor.markExplicit(explicit);
-        apply(new CreateTopic("explicit", new Uuid(4, 4), List.of(List.of(0)), explicit));
+        ClusterState explicit = ClusterState.EMPTY.with(ExplicitReplicationFactor.mark("explicit"));
+        apply(new CreateTopic("explicit", new Uuid(4, 4), List.of(List.of(0)), Map.of(), explicit));
 
         List<ReplicaTarget> targets = MissingReplicaPlacement.plan(image, new Factors(2, 3), 100)
                 .orElseThrow()
@@ -146,15 +146,14 @@ class MoveSchedulerTest {
     /** Broker 2 was drained while the cluster had only three brokers; broker 3 was added later. */
     @Test
     void restoresReplicasThatWereRemovedWithADrainedBroker() {
-        Map<String, String> explicit = new HashMap<>();
-        ExplicitReplicationFactor.markExplicit(explicit);
-        apply(new CreateTopic("explicit", new Uuid(4, 4), List.of(List.of(0, 1, 2)), explicit));
+        ClusterState explicit = ClusterState.EMPTY.with(ExplicitReplicationFactor.mark("explicit"));
+        apply(new CreateTopic("explicit", new Uuid(4, 4), List.of(List.of(0, 1, 2)), Map.of(), explicit));
         createTopic(List.of(List.of(0, 1, 2)));
         apply(new ChangeConfigs(List.of(new ConfigChange(
                 new ConfigResource(ConfigResource.Type.BROKER, "2"), Map.of("cordoned.log.dirs", "*"), List.of()))));
         List<ReplicaTarget> fewer =
                 List.of(new ReplicaTarget("t", 0, List.of(0, 1)), new ReplicaTarget("explicit", 0, List.of(0, 1)));
-        List<ChangeConfigs> after = ExplicitReplicationFactor.preserve(image, fewer, broker -> broker.id() != 2);
+        List<ChangeState> after = ExplicitReplicationFactor.preserve(image, fewer, broker -> broker.id() != 2);
         apply(new AlterReassignments(fewer, true));
         after.forEach(this::apply);
 
@@ -174,7 +173,7 @@ class MoveSchedulerTest {
         createTopic(List.of(List.of(0, 1)));
         apply(new AlterReassignments(List.of(new ReplicaTarget("t", 0, List.of(0, 1, 2))), true));
         List<ReplicaTarget> cancelled = List.of(new ReplicaTarget("t", 0, null));
-        List<ChangeConfigs> after = ExplicitReplicationFactor.preserve(image, cancelled, broker -> broker.id() != 2);
+        List<ChangeState> after = ExplicitReplicationFactor.preserve(image, cancelled, broker -> broker.id() != 2);
         assertThat(ExplicitReplicationFactor.preserve(image, cancelled, broker -> true))
                 .isEmpty();
         apply(new AlterReassignments(cancelled, true));

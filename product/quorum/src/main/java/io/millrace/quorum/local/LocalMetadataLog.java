@@ -101,7 +101,7 @@ public final class LocalMetadataLog implements MetadataLog {
      */
     @Override
     public CompletableFuture<Applied> submit(MetadataCommand command) {
-        byte[] bytes = CommandCodec.encode(command);
+        byte[] bytes = CommandCodec.encode(command, image().featureLevel());
         if (bytes.length > MAX_COMMAND_BYTES) {
             return CompletableFuture.failedFuture(new InvalidRequestException("A metadata change of " + bytes.length
                     + " bytes exceeds the maximum of " + MAX_COMMAND_BYTES + " bytes"));

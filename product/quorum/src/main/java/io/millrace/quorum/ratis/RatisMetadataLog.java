@@ -109,7 +109,7 @@ public final class RatisMetadataLog implements MetadataLog {
     }
 
     private CompletableFuture<Applied> encodeAndSubmit(MetadataCommand command, long term) {
-        byte[] bytes = CommandCodec.encode(command);
+        byte[] bytes = CommandCodec.encode(command, image().featureLevel());
         if (bytes.length > RatisProperties.MAX_COMMAND_BYTES) {
             return CompletableFuture.failedFuture(new InvalidRequestException("A metadata change of " + bytes.length
                     + " bytes exceeds the maximum of " + RatisProperties.MAX_COMMAND_BYTES + " bytes"));

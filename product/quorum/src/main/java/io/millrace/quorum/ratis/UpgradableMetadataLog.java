@@ -7,9 +7,8 @@ import io.millrace.metadata.MetadataCommand;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.metadata.MetadataLog.ImageListener;
-import io.millrace.metadata.MinInSyncDefault;
-import io.millrace.metadata.RackSettings;
 import io.millrace.metadata.clock.ClusterClock;
+import io.millrace.metadata.state.StatePart;
 import io.millrace.quorum.local.ClusterFile;
 import io.millrace.quorum.local.LocalMetadataLog;
 import io.millrace.quorum.local.NodeIdentity;
@@ -149,9 +148,8 @@ public final class UpgradableMetadataLog implements MetadataLog {
         }
         try (LocalMetadataLog local = LocalMetadataLog.open(metaDirectory)) {
             ClusterImage image = local.image();
-            boolean hasSettings = image.configs().values().stream()
-                    .flatMap(values -> values.keySet().stream())
-                    .anyMatch(key -> !MinInSyncDefault.isMark(key) && !RackSettings.OF_NEW_CLUSTER.containsKey(key));
+            boolean hasSettings = !image.configs().isEmpty()
+                    || image.state().parts().stream().anyMatch(part -> part.has(StatePart.Trait.SET_BY_OPERATOR));
             if (!image.topics().isEmpty() || hasSettings) {
                 throw new IOException("The broker of " + metaDirectory
                         + " cannot join a cluster, because it already has topics or settings as a cluster of its own, "

@@ -5,7 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.config.AgreedStore;
-import io.millrace.metadata.config.AgreedStore.Marker;
+import io.millrace.metadata.state.StoreMarker;
 import io.millrace.remote.store.MissingObjectException;
 import io.millrace.remote.store.ObjectStore;
 import io.millrace.remote.store.StoreLocation;
@@ -22,7 +22,7 @@ import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets a broker write, list and delete only in the store that has the {@link Marker} of its cluster. Otherwise it could upload records where
+ * Lets a broker write, list and delete only in the store that has the {@link StoreMarker} of its cluster. Otherwise it could upload records where
  * no other broker finds them, and all replicas would evict them.
  */
 public final class ClusterStore implements ObjectStore {
@@ -32,7 +32,7 @@ public final class ClusterStore implements ObjectStore {
     private final StoreLocation location;
     private final int brokerId;
     private final MetadataLog metadata;
-    private volatile @Nullable Marker found;
+    private volatile @Nullable StoreMarker found;
 
     public ClusterStore(ObjectStore store, StoreLocation location, int brokerId, MetadataLog metadata) {
         this.store = store;
@@ -62,8 +62,8 @@ public final class ClusterStore implements ObjectStore {
 
     /** A directory is checked each time, because it can be unmounted. */
     private void requireMarker() throws IOException {
-        Optional<Marker> agreed = AgreedStore.marker(metadata.image());
-        Marker marker = agreed.isPresent() ? agreed.get() : agreeOnMarker();
+        Optional<StoreMarker> agreed = AgreedStore.marker(metadata.image());
+        StoreMarker marker = agreed.isPresent() ? agreed.get() : agreeOnMarker();
         if (!marker.url().equals(location.url())) {
             throw new IOException("Broker " + brokerId + " does not use " + location.url() + ", because the"
                     + " cluster uses " + marker.url() + ". Start all brokers with the same remote.storage.url");
@@ -78,7 +78,7 @@ public final class ClusterStore implements ObjectStore {
         }
     }
 
-    private String withoutMarker(Marker marker) {
+    private String withoutMarker(StoreMarker marker) {
         return "Broker " + brokerId + " does not use " + location.url() + ", because the cluster's object "
                 + marker.key() + " is missing there. "
                 + (location.isDirectory()
@@ -87,9 +87,9 @@ public final class ClusterStore implements ObjectStore {
                 + ". If the store is the right one, create that object again, with any content";
     }
 
-    private synchronized Marker agreeOnMarker() throws IOException {
+    private synchronized StoreMarker agreeOnMarker() throws IOException {
         ClusterImage image = metadata.image();
-        Optional<Marker> agreed = AgreedStore.marker(image);
+        Optional<StoreMarker> agreed = AgreedStore.marker(image);
         if (agreed.isPresent()) {
             return agreed.get();
         }
@@ -99,11 +99,12 @@ public final class ClusterStore implements ObjectStore {
         }
         // The name is unique, so that no marker of another store, or of a cluster with the same id, passes for this
         // one.
-        Marker own = new Marker(location.url(), folder() + image.version() + '-' + brokerId + '-' + Uuid.randomUuid());
+        StoreMarker own =
+                new StoreMarker(location.url(), folder() + image.version() + '-' + brokerId + '-' + Uuid.randomUuid());
         store.put(
                 own.key(),
                 ("Millrace cluster " + image.clusterId() + " uses this store. Keep this object.\n").getBytes(UTF_8));
-        Marker winner = AgreedStore.marker(commit(own))
+        StoreMarker winner = AgreedStore.marker(commit(own))
                 .orElseThrow(() -> new IOException("The cluster has not accepted the marker " + own.key()));
         if (!winner.equals(own)) {
             store.delete(List.of(own.key()));
@@ -111,9 +112,9 @@ public final class ClusterStore implements ObjectStore {
         return winner;
     }
 
-    private ClusterImage commit(Marker marker) throws IOException {
+    private ClusterImage commit(StoreMarker marker) throws IOException {
         try {
-            return metadata.submit(marker.proposal())
+            return metadata.submit(AgreedStore.proposal(marker))
                     .get(COMMIT_SECONDS, TimeUnit.SECONDS)
                     .image();
         } catch (ExecutionException | TimeoutException e) {

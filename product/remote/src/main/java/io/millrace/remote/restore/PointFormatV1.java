@@ -10,6 +10,7 @@ import io.millrace.metadata.access.UserGroups;
 import io.millrace.metadata.codec.CommandCodec;
 import io.millrace.metadata.codec.ImageCodec;
 import io.millrace.metadata.command.UserGroupCommands;
+import io.millrace.metadata.state.CopyKind;
 import io.millrace.remote.catalogue.CatalogueInput;
 import io.millrace.remote.catalogue.CatalogueOutput;
 import io.millrace.remote.log.ObjectFormat;
@@ -37,7 +38,7 @@ import org.pcollections.HashTreePMap;
  *
  * The ranges of the root are pages, each compressed with zlib:
  * metadata   = topics [name, id, partitions], defaults [key, value], secret keys [key], users [name, [mechanism, iterations]],
- *              an image with only configuration, ACLs, quotas and the groups of users. Its feature level is 0 if it has no groups
+ *              an image with only configuration, state, ACLs, quotas and the groups of users, at the lowest feature level that has them
  * partitions = keys [key], [partition, start, end, leader epoch, [pointer], [start, end, index of key, position, size, CRC-32C], [omission]]
  * groups     = [id, share, [partition, offset, metadata]]
  * partition  = topic id, topic, index
@@ -125,8 +126,12 @@ public final class PointFormatV1 {
                 HashTreePMap.empty(),
                 hasGroups ? metadata.groups() : UserGroups.EMPTY);
         int level = hasGroups ? FeatureLevel.USER_GROUPS : 0;
+        if (!metadata.state().isEmpty()) {
+            level = FeatureLevel.TYPED_STATE;
+        }
         out.blob(
                 ImageCodec.encode(ClusterImage.of(0, Uuid.ZERO_UUID, level, List.of(), List.of(), metadata.configs(), 0)
+                        .withConfigs(metadata.configs(), metadata.state())
                         .withAccess(access, HashTreePMap.empty())));
     }
 
@@ -144,7 +149,8 @@ public final class PointFormatV1 {
                 image.access().acls(),
                 image.access().quotas(),
                 users,
-                UserGroupCommands.in(image));
+                UserGroupCommands.in(image),
+                image.state().copiedTo(CopyKind.RESTORE_POINT));
     }
 
     public static void writePartitions(CatalogueOutput out, List<SavedPartition> partitions) {

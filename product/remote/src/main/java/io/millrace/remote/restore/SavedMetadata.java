@@ -7,7 +7,8 @@ import io.millrace.metadata.command.UserGroupCommands;
 import io.millrace.metadata.config.DescribedConfig;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.keys.BrokerClusterKeys;
-import io.millrace.metadata.config.keys.GroupConfigs;
+import io.millrace.metadata.state.ClusterState;
+import io.millrace.metadata.state.CopyKind;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -31,6 +32,7 @@ import org.pcollections.PSet;
  * @param secretKeys the keys for all brokers whose values are left out
  * @param users the number of SCRAM iterations, by user and type of the mechanism
  * @param groups the groups of users
+ * @param state the parts of the cluster state that go into restore points
  */
 public record SavedMetadata(
         List<SavedTopic> topics,
@@ -40,7 +42,8 @@ public record SavedMetadata(
         PSet<AclBinding> acls,
         PMap<ClientQuotaEntity, PMap<String, Double>> quotas,
         Map<String, Map<Integer, Integer>> users,
-        UserGroups groups) {
+        UserGroups groups,
+        ClusterState state) {
 
     public record SavedTopic(String name, Uuid id, int partitions) {}
 
@@ -55,11 +58,6 @@ public record SavedMetadata(
                 .minusAll(image.configs().keySet().stream()
                         .filter(resource -> resource.type() == ConfigResource.Type.BROKER)
                         .toList());
-        for (var group : image.configs().entrySet()) {
-            if (group.getValue().containsKey(GroupConfigs.DEAD_LETTER_USER)) {
-                configs = configs.plus(group.getKey(), group.getValue().minusAll(GroupConfigs.HIDDEN));
-            }
-        }
         List<DescribedConfig> brokerDefaults = config.describeBrokerDefault(image);
         Map<String, String> forAllBrokers = values(brokerDefaults.stream());
         forAllBrokers.remove(BrokerClusterKeys.NAME); // a restored copy must not pass for the original
@@ -86,13 +84,14 @@ public record SavedMetadata(
                 image.access().acls(),
                 image.access().quotas(),
                 users,
-                UserGroupCommands.in(image));
+                UserGroupCommands.in(image),
+                image.state().copiedTo(CopyKind.RESTORE_POINT));
     }
 
     SavedMetadata without(Set<Uuid> topicIds) {
         List<SavedTopic> others =
                 topics.stream().filter(topic -> !topicIds.contains(topic.id())).toList();
-        return new SavedMetadata(others, topicDefaults, configs, secretKeys, acls, quotas, users, groups);
+        return new SavedMetadata(others, topicDefaults, configs, secretKeys, acls, quotas, users, groups, state);
     }
 
     /** Returns the values that DescribeConfigs shows. */

@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.TopicIdPartition;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
  * Runs the uploads, the retention and the deletions of one broker. It must receive image changes after the replicas. Does nothing while
@@ -63,13 +62,10 @@ public final class RemoteUploads implements MetadataLog.ImageListener, AutoClose
 
     private void update(ClusterImage before, ClusterImage after, ImageDelta delta) {
         services.image = after;
-        Set<String> configured = new HashSet<>();
-        if (delta.hasBrokerConfigs()) {
+        Set<String> configured = new HashSet<>(delta.reconfiguredTopics());
+        if (delta.affectsAllTopics()) {
             configured.addAll(after.topics().keySet());
         }
-        delta.configs().stream()
-                .filter(resource -> resource.type() == ConfigResource.Type.TOPIC)
-                .forEach(resource -> configured.add(resource.name()));
         configured.forEach(tieringByTopic::remove);
         Set<String> names = new HashSet<>(configured);
         names.addAll(delta.topics());

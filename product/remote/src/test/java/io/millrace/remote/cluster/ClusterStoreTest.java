@@ -15,8 +15,8 @@ import io.millrace.metadata.MetadataCommand.InheritRemoteLogs;
 import io.millrace.metadata.MetadataCommand.InheritedLog;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.config.AgreedStore;
-import io.millrace.metadata.config.AgreedStore.Marker;
 import io.millrace.metadata.remote.RemoteLog;
+import io.millrace.metadata.state.StoreMarker;
 import io.millrace.quorum.local.LocalMetadataLog;
 import io.millrace.remote.store.FaultyObjectStore;
 import io.millrace.remote.store.FaultyObjectStore.Fault;
@@ -100,9 +100,9 @@ class ClusterStoreTest {
 
     @Test
     void keepsTheFirstMarkerOnceTheStoreHasRecords() {
-        Marker first = new Marker(URL, "c/markers/1");
-        apply(first.proposal());
-        apply(new Marker(URL, "c/markers/2").proposal());
+        StoreMarker first = new StoreMarker(URL, "c/markers/1");
+        apply(AgreedStore.proposal(first));
+        apply(AgreedStore.proposal(new StoreMarker(URL, "c/markers/2")));
         MetadataCommand change = AgreedStore.announcement(metadata.image(), 0, Optional.of("s3://other"))
                 .orElseThrow();
         createTieredTopic();

@@ -3,6 +3,7 @@ package io.millrace.remote.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.access.UserGroups;
+import io.millrace.metadata.state.ClusterState;
 import io.millrace.remote.catalogue.CatalogueInput;
 import io.millrace.remote.catalogue.CatalogueOutput;
 import java.util.List;
@@ -31,7 +32,8 @@ class SavedGroupsTest {
                 HashTreePSet.singleton(acl),
                 HashTreePMap.empty(),
                 Map.of(),
-                groups);
+                groups,
+                ClusterState.EMPTY);
     }
 
     @Test

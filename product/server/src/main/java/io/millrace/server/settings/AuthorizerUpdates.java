@@ -4,6 +4,7 @@ import io.millrace.broker.access.Administrators;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.command.AgreedBrokerKey;
 import io.millrace.security.acl.Authorizer;
 import java.util.concurrent.Executor;
@@ -42,7 +43,10 @@ public final class AuthorizerUpdates implements MetadataLog.ImageListener {
 
     @Override
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
-        if (!initialized || delta.hasBrokerConfigs() || !delta.brokers().isEmpty()) {
+        if (!initialized
+                || delta.hasBrokerConfigs()
+                || delta.has(StateParts.BROKER_KEY)
+                || !delta.brokers().isEmpty()) {
             authorizer.configure(new Authorizer.Settings(
                     Administrators.superUsers(file.superUsers(), after, brokerId),
                     file.allowIfNoAclFound(),

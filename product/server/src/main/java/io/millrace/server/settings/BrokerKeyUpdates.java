@@ -4,6 +4,7 @@ import io.millrace.broker.access.Administrators;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.MetadataLog;
+import io.millrace.metadata.StateParts;
 import io.millrace.metadata.command.AgreedBrokerKey;
 import io.millrace.security.BrokerKey;
 import java.io.IOException;
@@ -38,6 +39,7 @@ public final class BrokerKeyUpdates implements MetadataLog.ImageListener {
     public void changed(ClusterImage before, ClusterImage after, ImageDelta delta) {
         if (initialized
                 && !delta.hasBrokerConfigs()
+                && !delta.has(StateParts.BROKER_KEY)
                 && before.access().enforced() == after.access().enforced()) {
             return;
         }

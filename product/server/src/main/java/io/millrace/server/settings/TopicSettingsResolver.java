@@ -1,6 +1,8 @@
 package io.millrace.server.settings;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.ElectionSettings;
+import io.millrace.metadata.MinInSyncDefault;
 import io.millrace.metadata.config.EffectiveConfig;
 import io.millrace.metadata.config.TopicTiering;
 import io.millrace.metadata.config.keys.ConfigValues;
@@ -34,7 +36,7 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
     private final EffectiveConfig effective;
     private final ConfigResource broker;
     private final ConfigResource allBrokers = new ConfigResource(ConfigResource.Type.BROKER, "");
-    private volatile Cache cache = new Cache(Map.of(), Map.of(), new ConcurrentHashMap<>());
+    private volatile Cache cache = new Cache(Map.of(), Map.of(), 1, false, new ConcurrentHashMap<>());
 
     public TopicSettingsResolver(int brokerId, EffectiveConfig effective) {
         this.effective = effective;
@@ -55,13 +57,18 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
     private Cache cache(ClusterImage image) {
         Map<String, String> brokerConfigs = image.configs(broker);
         Map<String, String> allBrokersConfigs = image.configs(allBrokers);
+        int minInSyncInElections = ElectionSettings.minInSync(image, Map.of());
+        boolean hasMinInSyncDefault = MinInSyncDefault.isUsedBy(image);
         Cache present = cache;
         if (present.brokerConfigs().equals(brokerConfigs)
                 && present.allBrokersConfigs().equals(allBrokersConfigs)
+                && present.minInSyncInElections() == minInSyncInElections
+                && present.hasMinInSyncDefault() == hasMinInSyncDefault
                 && present.byTopicConfigs().size() < CACHED_MAX) {
             return present;
         }
-        Cache fresh = new Cache(brokerConfigs, allBrokersConfigs, new ConcurrentHashMap<>());
+        Cache fresh = new Cache(
+                brokerConfigs, allBrokersConfigs, minInSyncInElections, hasMinInSyncDefault, new ConcurrentHashMap<>());
         cache = fresh;
         return fresh;
     }
@@ -149,9 +156,11 @@ public final class TopicSettingsResolver implements TopicSettingsSource {
         };
     }
 
-    /** Settings by the topics' own configuration. Valid as long as the configuration of the brokers stays the same. */
+    /** Settings by the topics' own configuration. Valid as long as the other components stay the same. */
     private record Cache(
             Map<String, String> brokerConfigs,
             Map<String, String> allBrokersConfigs,
+            int minInSyncInElections,
+            boolean hasMinInSyncDefault,
             Map<Map<String, String>, TopicSettings> byTopicConfigs) {}
 }

@@ -1,16 +1,13 @@
 package io.millrace.broker.api.cluster;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
-import io.millrace.metadata.MetadataCommand.ConfigChange;
+import io.millrace.metadata.MetadataCommand.ChangeState;
+import io.millrace.metadata.StateParts;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import org.apache.kafka.common.config.ConfigResource;
 
 /**
- * A feature of Apache Kafka 4.4, whose level tools and clients look for (KIP-584, 1022). A changed level is stored as a dynamic default
- * configuration of all brokers, since no metadata command depends on it.
+ * A feature of Apache Kafka 4.4, whose level tools and clients look for (KIP-584, 1022). No metadata command depends on a level.
  *
  * @param oldest lowest level. At 0 the feature is off, and not reported to clients
  * @param latest highest level
@@ -18,8 +15,6 @@ import org.apache.kafka.common.config.ConfigResource;
  * @param canDowngrade whether operators may lower the level
  */
 record KafkaFeature(String name, short oldest, short latest, short served, boolean canDowngrade) {
-    private static final ConfigResource ALL_BROKERS = new ConfigResource(ConfigResource.Type.BROKER, "");
-
     /** The protocol of consumer groups (KIP-848). */
     static final KafkaFeature GROUP = optional("group.version", 1, 1);
     /** Share groups (KIP-932), with lag and dead-letter topics. */
@@ -49,17 +44,18 @@ record KafkaFeature(String name, short oldest, short latest, short served, boole
     }
 
     short level(ClusterImage image) {
-        String level = image.configs(ALL_BROKERS).get(name);
-        return level == null ? served : Short.parseShort(level);
+        return image.state()
+                .get(StateParts.KAFKA_FEATURES, name)
+                .map(Integer::shortValue)
+                .orElse(served);
     }
 
     /** Whether an operator has turned the feature off. */
     boolean isTurnedOff(ClusterImage image) {
-        return "0".equals(image.configs(ALL_BROKERS).get(name));
+        return level(image) == 0;
     }
 
-    ChangeConfigs changeCommand(short level) {
-        return new ChangeConfigs(
-                List.of(new ConfigChange(ALL_BROKERS, Map.of(name, Short.toString(level)), List.of())));
+    ChangeState changeCommand(short level) {
+        return new ChangeState(StateParts.KAFKA_FEATURES.set(name, (int) level));
     }
 }

@@ -6,7 +6,6 @@ import io.millrace.broker.api.CommandResults;
 import io.millrace.broker.api.Futures;
 import io.millrace.broker.api.RequestContext;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.MetadataCommand.ChangeConfigs;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.metadata.StandbyMarks;
@@ -111,9 +110,7 @@ public record ConfigChanges(
             warnOfKeysWithoutEffect(change.resource(), change.set().keySet());
         }
         return submitter.submit(
-                context.access(),
-                new ChangeConfigs(List.of(DeadLetterUser.recorded(metadata.image(), change, context.access()))),
-                validateOnly);
+                context.access(), DeadLetterUser.recorded(metadata.image(), change, context.access()), validateOnly);
     }
 
     /** @param keys that a client sets */

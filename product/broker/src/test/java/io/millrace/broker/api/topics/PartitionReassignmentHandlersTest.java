@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.broker.api.TestCluster;
 import io.millrace.metadata.MetadataCommand.ChangeConfigs;
+import io.millrace.metadata.MetadataCommand.ChangeState;
 import io.millrace.metadata.MetadataCommand.ConfigChange;
 import io.millrace.metadata.command.ExplicitReplicationFactor;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigResource;
@@ -105,9 +105,10 @@ class PartitionReassignmentHandlersTest {
 
     @Test
     void keepsExplicitReplicationFactorWhenReplicaLeavesCordonedBroker() throws Exception {
-        Map<String, String> configs = new HashMap<>();
-        ExplicitReplicationFactor.markExplicit(configs);
-        cluster.create("t", List.of(List.of(0, 1, 2)), configs);
+        cluster.create("t", List.of(List.of(0, 1, 2)), Map.of());
+        cluster.metadata
+                .submit(new ChangeState(ExplicitReplicationFactor.mark("t")))
+                .get();
         cordon(2);
 
         assertThat(onlyError(reassign(0, List.of(0, 1)))).isZero();

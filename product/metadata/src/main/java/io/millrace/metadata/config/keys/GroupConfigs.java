@@ -18,12 +18,6 @@ import org.apache.kafka.common.errors.InvalidConfigurationException;
 public final class GroupConfigs {
     public static final String DEAD_LETTER_TOPIC = "errors.deadletterqueue.topic.name";
     public static final String DEAD_LETTER_COPY = "errors.deadletterqueue.copy.record.enable";
-    /** The user that has set the two keys above. */
-    public static final String DEAD_LETTER_USER = "millrace.dead.letter.user";
-    /** What the token of that user has said. */
-    public static final String DEAD_LETTER_CLAIMS = "millrace.dead.letter.claims";
-    /** The names that clients neither see nor set. */
-    public static final List<String> HIDDEN = List.of(DEAD_LETTER_USER, DEAD_LETTER_CLAIMS);
 
     private static final ConfigCatalogue CATALOGUE = new ConfigCatalogue(
             "group",

@@ -1,0 +1,110 @@
+package io.millrace.metadata;
+
+import static io.millrace.metadata.state.StatePart.Trait.AFFECTS_ELECTIONS;
+import static io.millrace.metadata.state.StatePart.Trait.FIRST_VALUE_WINS;
+import static io.millrace.metadata.state.StatePart.Trait.SET_BY_OPERATOR;
+import static io.millrace.metadata.state.StateScope.BROKER;
+import static io.millrace.metadata.state.StateScope.CLUSTER;
+import static io.millrace.metadata.state.StateScope.GROUP;
+import static io.millrace.metadata.state.StateScope.NAME;
+import static io.millrace.metadata.state.StateScope.TOPIC;
+
+import io.millrace.metadata.state.CopyKind;
+import io.millrace.metadata.state.DeadLetterLogin;
+import io.millrace.metadata.state.GroupNames;
+import io.millrace.metadata.state.PinnedPartitions;
+import io.millrace.metadata.state.StatePart;
+import io.millrace.metadata.state.StateScope;
+import io.millrace.metadata.state.StateScope.Single;
+import io.millrace.metadata.state.StoreMarker;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Declares all parts of {@link ClusterImage#state}, each with the copies that get it. A part of type Boolean is a mark: its only value is
+ * true. A new part needs a new feature level, because older brokers cannot read it.
+ */
+public final class StateParts {
+    private static final Map<Integer, StatePart<?, ?>> BY_ID = new TreeMap<>();
+
+    /** Neither backups, nor restore points, nor a standby get the part. */
+    private static final Set<CopyKind> IN_NO_COPY = Set.of();
+
+    /** The secret with which brokers authenticate each other without TLS. It never changes. */
+    public static final StatePart<Single, String> BROKER_KEY =
+            part(1, "broker key", CLUSTER, String.class, IN_NO_COPY, FIRST_VALUE_WINS);
+
+    /** See {@link FullDisks}. */
+    public static final StatePart<Integer, Boolean> FULL_DISKS =
+            part(2, "full disks", BROKER, Boolean.class, IN_NO_COPY, AFFECTS_ELECTIONS);
+
+    /** See {@link SlowBrokers}. */
+    public static final StatePart<Integer, SlowBrokers.Mark> SLOW_BROKERS =
+            part(3, "slow brokers", BROKER, SlowBrokers.Mark.class, IN_NO_COPY, AFFECTS_ELECTIONS);
+
+    /** Marks a cluster that was created with the {@link MinInSyncDefault}. */
+    public static final StatePart<Single, Boolean> MIN_IN_SYNC_BY_REPLICAS =
+            part(4, "min.insync.replicas by replicas", CLUSTER, Boolean.class, IN_NO_COPY, AFFECTS_ELECTIONS);
+
+    /** Marks the brokers whose file has min.insync.replicas=1. */
+    public static final StatePart<Integer, Boolean> MIN_IN_SYNC_ONE_IN_FILE =
+            part(5, "min.insync.replicas=1 in file", BROKER, Boolean.class, IN_NO_COPY, AFFECTS_ELECTIONS);
+
+    /** Marks a cluster that was created with the default that consumers read in their rack. */
+    public static final StatePart<Single, Boolean> READS_IN_RACK =
+            part(6, "reads in rack", CLUSTER, Boolean.class, IN_NO_COPY);
+
+    /** The groups that {@code super.users} in a broker's file has named before groups could match. */
+    public static final StatePart<Integer, GroupNames> SUPER_GROUPS_IN_FILE =
+            part(7, "super groups in file", BROKER, GroupNames.class, IN_NO_COPY);
+
+    /** The {@code remote.storage.url} of each broker. */
+    public static final StatePart<Integer, String> STORE_URLS = part(8, "store URLs", BROKER, String.class, IN_NO_COPY);
+
+    /** The object store on which the brokers have agreed. It is removed only while the store has no records. */
+    public static final StatePart<Single, StoreMarker> STORE_MARKER =
+            part(9, "store marker", CLUSTER, StoreMarker.class, IN_NO_COPY, FIRST_VALUE_WINS);
+
+    /** The levels of Kafka's features that an operator has changed, such as {@code group.version}. */
+    public static final StatePart<String, Integer> KAFKA_FEATURES =
+            part(10, "Kafka features", NAME, Integer.class, IN_NO_COPY, SET_BY_OPERATOR);
+
+    /** The replication factor that a user has chosen, or 0 if the topic keeps the replicas that it has. A copy has other brokers. */
+    public static final StatePart<String, Integer> CHOSEN_REPLICATION_FACTORS =
+            part(11, "chosen replication factors", TOPIC, Integer.class, IN_NO_COPY);
+
+    /** The partitions whose replicas a user has assigned. */
+    public static final StatePart<String, PinnedPartitions> PINNED_PARTITIONS =
+            part(12, "pinned partitions", TOPIC, PinnedPartitions.class, IN_NO_COPY);
+
+    /** In a copy, the user that copies the group's configuration directs the dead letters. */
+    public static final StatePart<String, DeadLetterLogin> DEAD_LETTER_USERS =
+            part(13, "dead-letter users", GROUP, DeadLetterLogin.class, IN_NO_COPY);
+
+    private StateParts() {}
+
+    private static <K, V> StatePart<K, V> part(
+            int id,
+            String name,
+            StateScope<K> scope,
+            Class<V> valueType,
+            Set<CopyKind> copies,
+            StatePart.Trait... traits) {
+        var part = new StatePart<>(id, name, scope, valueType, copies, Set.of(traits));
+        if (BY_ID.putIfAbsent(id, part) != null) {
+            throw new IllegalStateException("Two parts of the cluster state have the id " + id);
+        }
+        return part;
+    }
+
+    public static List<StatePart<?, ?>> all() {
+        return List.copyOf(BY_ID.values());
+    }
+
+    public static Optional<StatePart<?, ?>> byId(int id) {
+        return Optional.ofNullable(BY_ID.get(id));
+    }
+}

@@ -42,6 +42,11 @@ public final class HarmlessSettings {
     private static final Pattern WITH_OWN_NAMES = Pattern.compile(
             "snapshot\\.select\\.statement\\.overrides.*|topic\\.creation\\..*|database\\.server\\.id|(.*\\.)?(group|client)\\.id");
 
+    private static final Pattern ITEM_END = Pattern.compile("[,;|&\\n]");
+    private static final Pattern ITEM_NAME = Pattern.compile("\\s*+[A-Za-z_-]{1,50}+ ?[:=] ?");
+    private static final Pattern MEDIA_TYPE_HEADER =
+            Pattern.compile("(?i)\\s*+(?:accept|content-type) ?[:=] ?[a-z*]++/[\\w.+*-]++\\s*+");
+
     private static final int URL_CHARS_MAX = 10_000;
     private static final Pattern WORD_END = Pattern.compile("[._-]|(?<=[a-z])(?=[A-Z])");
     private static final Pattern URL_START = Pattern.compile("(?i)\\s*(?:jdbc:|[a-z][\\w+.-]*://)");
@@ -85,14 +90,25 @@ public final class HarmlessSettings {
                 : List.of(new SecretText.Span(0, value.length()));
     }
 
-    /** A value with a reference is harmless, because its author keeps the secret elsewhere. */
+    /** A reference is harmless, but says nothing about the text beside it. */
     private static boolean contains(String key, String value) {
         return isPlain(value)
-                || SecretText.hasReference(value)
+                || SecretText.hasOnlyReferences(key, value)
+                || isListOfReferences(value)
                 || SubmittedQuery.OPTIONS.contains(key)
                 || WITH_OWN_NAMES.matcher(key).matches()
                 || LAST_WORDS.contains(
                         Splitter.on(WORD_END).splitToList(key).getLast().toLowerCase(Locale.ROOT));
+    }
+
+    /** Whether a value lists headers or parameters that all have a reference as their value, or a media type. */
+    private static boolean isListOfReferences(String value) {
+        return SecretText.hasReference(value)
+                && Splitter.on(ITEM_END).omitEmptyStrings().splitToStream(value).allMatch(item -> {
+                    Matcher name = ITEM_NAME.matcher(item);
+                    return MEDIA_TYPE_HEADER.matcher(item).matches()
+                            || (name.lookingAt() && SecretText.hasOnlyReferences("", item.substring(name.end())));
+                });
     }
 
     /** Three digits are too few for a PIN. */
@@ -114,7 +130,8 @@ public final class HarmlessSettings {
                 parts.add(new SecretText.Span(login.start(1), login.end(1)));
             }
         }
-        parts.removeIf(part -> part.in(value).contains(Password.HIDDEN) || SecretText.hasReference(part.in(value)));
+        parts.removeIf(
+                part -> part.in(value).contains(Password.HIDDEN) || SecretText.hasOnlyReferences("", part.in(value)));
         return parts;
     }
 

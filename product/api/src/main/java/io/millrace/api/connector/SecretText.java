@@ -92,7 +92,7 @@ public final class SecretText {
     /** @param isDeclared whether the plug-in declares the key as a password */
     public static String hide(String key, String value, boolean isDeclared) {
         if (isDeclared || (isSecretKey(key) && !isQuery(key, value))) {
-            return value.isEmpty() || hasOnlyReferences(key, blank(value)) ? value : Password.HIDDEN;
+            return value.isEmpty() || hasOnlyReferences(key, value) ? value : Password.HIDDEN;
         }
         return replace(value, spans(key, value));
     }
@@ -114,8 +114,9 @@ public final class SecretText {
         return key.contains(".statement.") && SQL.matcher(value).lookingAt();
     }
 
-    /** A login may also name its user and its module. */
-    private static boolean hasOnlyReferences(String key, String blanked) {
+    /** Whether a value has references, and nothing beside them that could be a secret. A login may also name its user and its module. */
+    public static boolean hasOnlyReferences(String key, String value) {
+        String blanked = blank(value);
         if (ONLY_REFERENCES.matcher(blanked).matches()) {
             return true;
         }

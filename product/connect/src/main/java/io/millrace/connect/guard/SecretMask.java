@@ -60,7 +60,7 @@ public record SecretMask(Declared declared, Supplier<Set<String>> values) {
             found.addAll(SecretText.embeddedIn(key, value));
             found.addAll(provided(original, value));
             declared.unknownParts(key, original).stream()
-                    .map(part -> part.in(original))
+                    .flatMap(part -> SecretText.REFERENCE.splitAsStream(part.in(original)))
                     .filter(part -> part.length() >= SCRUBBED_UNKNOWN_CHARS_MIN)
                     .forEach(found::add);
         });

@@ -77,6 +77,10 @@ class SecretMaskTest {
             connection.uri       | mongodb://${env:A}:${env:B}@db/shop
             connection.url       | jdbc:x://db?password="${dir:/run/secrets:db-password}"
             http.headers         | X-Auth-Token:${env:A},Accept:text/plain
+            http.headers         | Authorization: Bearer ${env:A}, Content-Type: application/json
+            colour               | ${env:A}
+            http.url             | https://${env:A}/run?code=${env:B}
+            topic.prefix         | shop-${env:A}
             bootstrap.servers    | my-token:9092
             query                | SELECT id FROM users u WHERE token='abcd' AND u.password=v.password
             query                | /* nightly */ SELECT a FROM t WHERE reset_token=1
@@ -121,6 +125,10 @@ class SecretMaskTest {
             ssl.key       | -----BEGIN PRIVATE KEY-----MIIE         | [hidden]
             key.file      | -----BEGIN PRIVATE KEY-----MIIE         | [hidden]
             http.headers  | X-Signature: abc                        | [hidden]
+            colour        | plain-secret${env:A}                    | [hidden]
+            http.headers  | X-Token: ${env:A},X-Signature: abc      | [hidden]
+            http.url      | https://h/run?code=abc${env:A}          | https://h/run?code=[hidden]
+            http.url      | https://h/x9Yz${env:A}/${env:B}         | https://h/[hidden]/${env:B}
             code          | 4711                                    | [hidden]
             webhook.url   | https://h/services/T01/B02/x9Yz         | https://h/services/[hidden]/[hidden]/[hidden]
             http.url      | https://h/run?code=abc&user=ann         | https://h/run?code=[hidden]&user=ann
@@ -151,6 +159,15 @@ class SecretMaskTest {
             """)
     void showsAnAddressWithoutASecret(String key, String value) {
         assertThat(mask(Map.of()).hide(key, value)).isEqualTo(value);
+    }
+
+    @Test
+    void findsTheTextBesideAReference() {
+        assertThat(SecretMask.valuesIn(
+                        Map.of("colour", "plain-secret${env:A}"),
+                        Map.of("colour", "plain-secretprovided"),
+                        new SecretMask.Declared(Set.of(), Set.of())))
+                .containsExactlyInAnyOrder("plain-secret", "provided");
     }
 
     @Test

@@ -60,7 +60,7 @@ public final class RunningWorker implements AutoCloseable {
      *
      * @param tokenLogin gives the properties with which a client of the cluster logs in with an OAuth token
      * @param retriedPolls calls a listener on the thread of a source task whose poll will be repeated, until its result is closed
-     * @param logMask passes the text of the log through a function, until its result is closed
+     * @param logMask passes the text of the log and of the standard streams through a function, until its result is closed
      */
     public record WorkerHost(
             Function<String, Map<String, String>> tokenLogin,

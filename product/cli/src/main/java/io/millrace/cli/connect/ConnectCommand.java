@@ -146,7 +146,7 @@ public final class ConnectCommand extends CliCommand {
                 new RunningWorker.WorkerHost(
                         SavedLoginCallbacks::settingsOfToken,
                         RetriedPolls::follow,
-                        MaskedLog::install,
+                        MaskedOutput::install,
                         LogbackLevels.ofThisProcess()))) {
             signal.onSignal(stop::countDown);
             out().println("Worker " + worker.id() + " has joined the group " + worker.group() + ". REST API: "

@@ -3,16 +3,17 @@ package io.millrace.cli.connect;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AsyncAppenderBase;
+import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.Encoder;
 import ch.qos.logback.core.encoder.EncoderBase;
 import ch.qos.logback.core.spi.AppenderAttachable;
 import io.millrace.connect.guard.AccessFilter;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.UnaryOperator;
-import org.slf4j.LoggerFactory;
 
 /** Passes all that Logback writes through a mask, including stack traces. */
 final class MaskedLog extends EncoderBase<ILoggingEvent> {
@@ -24,16 +25,24 @@ final class MaskedLog extends EncoderBase<ILoggingEvent> {
         this.mask = mask;
     }
 
-    /** Masks the log of this process until the result is closed. */
-    static AutoCloseable install(UnaryOperator<String> mask) {
-        return install((LoggerContext) LoggerFactory.getILoggerFactory(), mask);
-    }
-
+    /** Masks the log until the result is closed. */
     static AutoCloseable install(LoggerContext logging, UnaryOperator<String> mask) {
         Map<OutputStreamAppender<ILoggingEvent>, Encoder<ILoggingEvent>> outputs = new HashMap<>();
         logging.getLoggerList().forEach(logger -> collect(logger, outputs));
         outputs.forEach((output, encoder) -> output.setEncoder(new MaskedLog(encoder, mask)));
-        return () -> outputs.forEach(OutputStreamAppender::setEncoder);
+        // Logback would follow a later System.setErr, whose mask does not spare the audit log.
+        Map<OutputStreamAppender<ILoggingEvent>, OutputStream> consoles = new HashMap<>();
+        for (var output : outputs.keySet()) {
+            if (output instanceof ConsoleAppender<ILoggingEvent> console) {
+                consoles.put(console, console.getOutputStream());
+                console.setOutputStream(new MaskedLines(
+                        console.getTarget().equals("System.err") ? System.err : System.out, UnaryOperator.identity()));
+            }
+        }
+        return () -> {
+            consoles.forEach(OutputStreamAppender::setOutputStream);
+            outputs.forEach(OutputStreamAppender::setEncoder);
+        };
     }
 
     private static void collect(

@@ -2,6 +2,7 @@ package io.millrace.cli.migration;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.millrace.api.connector.ConnectorReport;
 import io.millrace.cli.command.ExitCode;
 import io.millrace.protocol.ConnectTopics;
 import java.nio.charset.StandardCharsets;
@@ -12,6 +13,7 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.MemberToRemove;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RemoveMembersFromConsumerGroupOptions;
+import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.JoinGroupRequestData;
@@ -19,6 +21,8 @@ import org.apache.kafka.common.message.JoinGroupRequestData.JoinGroupRequestProt
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.JoinGroupRequest;
 import org.apache.kafka.common.requests.JoinGroupResponse;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -38,7 +42,7 @@ class ConnectorTransferTest {
         var compacted = Map.of("cleanup.policy", "compact");
         cluster.logs()
                 .admin()
-                .createTopics(Stream.of(CONFIGS, OFFSETS)
+                .createTopics(Stream.of(CONFIGS, OFFSETS, ConnectTopics.REPORTS.topic())
                         .map(name -> new NewTopic(name, 1, (short) 1).configs(compacted))
                         .toList())
                 .all()
@@ -50,6 +54,27 @@ class ConnectorTransferTest {
     private static void write(LocalCluster cluster, String topic, String key, String value) throws Exception {
         try (var producer = cluster.producer(Map.of("enable.idempotence", false))) {
             producer.send(new ProducerRecord<>(topic, key, value)).get();
+        }
+    }
+
+    /** Writes the report of workers that show these settings of the connector db. */
+    private static void report(LocalCluster cluster, Map<String, String> shown) throws Exception {
+        var connector = new ConnectorReport.Connector(
+                "db",
+                "sink",
+                shown,
+                new ConnectorReport.Part(-1, "RUNNING", "worker", true, ""),
+                List.of(),
+                "",
+                0,
+                ConnectorReport.Skipped.NONE,
+                new ConnectorReport.History(0, 0, 0, ConnectorReport.UNKNOWN, 0, "", ""),
+                List.of());
+        byte[] report = new ConnectorReport("worker", List.of(connector)).encode();
+        try (var producer = new KafkaProducer<>(
+                Map.of("bootstrap.servers", cluster.bootstrap()), new StringSerializer(), new ByteArraySerializer())) {
+            producer.send(new ProducerRecord<>(ConnectTopics.REPORTS.topic(), "workers", report))
+                    .get();
         }
     }
 
@@ -173,6 +198,7 @@ class ConnectorTransferTest {
                 var target = new LocalCluster(data.resolve("target"), Map.of())) {
             write(source, CONFIGS, "connector-db", config);
             write(source, CONFIGS, "task-db-0", "{\"properties\":{\"name\":\"hunter3\"}}");
+            report(source, Map.of("topics", "orders", "hook.url", "https://hooks.test/[hidden]", "pin", "[hidden]"));
             Path plain = data.resolve("plain.backup");
 
             assertThat(source.run(ExitCode.FAILED, "backup " + plain))
@@ -185,10 +211,38 @@ class ConnectorTransferTest {
                     CONFIGS,
                     "connector-db",
                     "{\"properties\":{\"colour\":\"green\",\"millrace.shown.keys\":\"colour\"}}");
+            report(source, Map.of("colour", "green", "millrace.shown.keys", "colour"));
             source.run("backup " + data.resolve("shown.backup"));
             assertThat(data.resolve("shown.backup"))
                     .content(StandardCharsets.ISO_8859_1)
                     .contains("green");
+        }
+    }
+
+    @Test
+    void backupSavesOnlyTheValuesThatWorkersShow(@TempDir Path data) throws Exception {
+        String config = "{\"properties\":{\"topics\":\"orders\",\"login.name\":\"%s\"}}";
+        try (var source = withWorkerTopics(data.resolve("source"), "key")) {
+            write(source, CONFIGS, "connector-db", config.formatted("hunter2"));
+            assertThat(source.run(ExitCode.FAILED, "backup " + data.resolve("unreported.backup")))
+                    .contains("secrets: login.name, topics.");
+
+            report(source, Map.of("topics", "orders", "login.name", "[hidden]"));
+            assertThat(source.run(ExitCode.FAILED, "backup " + data.resolve("declared.backup")))
+                    .contains("secrets: login.name.");
+
+            write(source, CONFIGS, "connector-db", config.formatted("${env:A}"));
+            report(source, Map.of("topics", "orders", "login.name", "${env:A}"));
+            source.run("backup " + data.resolve("referenced.backup"));
+
+            for (String name : List.of("unreported", "declared", "referenced")) {
+                assertThat(data.resolve(name + ".backup"))
+                        .content(StandardCharsets.ISO_8859_1)
+                        .doesNotContain("hunter2");
+            }
+            assertThat(data.resolve("referenced.backup"))
+                    .content(StandardCharsets.ISO_8859_1)
+                    .contains(config.formatted("${env:A}"));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.millrace.migration.backup;
 
 import static io.millrace.migration.admin.AdminResponses.await;
 
+import io.millrace.api.connector.ConnectorList;
 import io.millrace.formats.registry.RegistryExport;
 import io.millrace.migration.MigrationException;
 import io.millrace.migration.TransferListener;
@@ -19,6 +20,7 @@ import io.millrace.migration.cluster.TransferWarnings;
 import io.millrace.migration.records.BatchCounts;
 import io.millrace.migration.records.BatchProgress;
 import io.millrace.migration.records.BatchSource;
+import io.millrace.migration.records.ClusterAdmin;
 import io.millrace.migration.records.ClusterLogs;
 import io.millrace.migration.records.PartitionRange;
 import io.millrace.migration.records.PartitionWorkers;
@@ -71,7 +73,7 @@ public final class BackupRun {
             Supplier<ClusterSnapshot> snapshots = snapshots(source, cut, selection);
             ClusterSnapshot first = snapshots.get();
             BatchSource byIds = source.byTopicIds(first.topicIds());
-            var hiding = new WithoutPasswords(byIds);
+            var hiding = new WithoutPasswords(byIds, withPasswords ? List.of() : reportedConnectors(source, first));
             BatchSource logs = withPasswords ? byIds : hiding;
             var saved = new BatchCounts();
             ClusterSnapshot snapshot = saveCompacted(
@@ -110,6 +112,12 @@ public final class BackupRun {
         } catch (IOException | UncheckedIOException e) {
             throw BackupPaths.failure("write", file, e);
         }
+    }
+
+    private static List<ConnectorList.Row> reportedConnectors(ClusterLogs source, ClusterSnapshot snapshot) {
+        return snapshot.topicNames().stream().anyMatch(ConnectTopics::hasConfigs)
+                ? RequestRetries.call(() -> ConnectorList.find(ClusterAdmin.operations(source.admin())))
+                : List.of();
     }
 
     /**

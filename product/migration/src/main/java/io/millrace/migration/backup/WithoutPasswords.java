@@ -4,6 +4,7 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.millrace.api.connector.ConnectorList;
 import io.millrace.api.connector.HarmlessSettings;
 import io.millrace.api.connector.SecretText;
 import io.millrace.migration.cluster.TransferWarnings;
@@ -13,6 +14,7 @@ import io.millrace.protocol.ConnectTopics;
 import io.millrace.protocol.RecordBatchFormat;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -29,20 +31,31 @@ import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a cluster, and hides what may be secret in the topics of Kafka Connect. References such as <code>${env:NAME}</code> stay. One thread
- * at a time reads a partition.
+ * Reads a cluster, and hides what may be secret in the topics of Kafka Connect. Only workers know which keys a plug-in declares as passwords,
+ * so a value is saved only if their last report shows it. References such as <code>${env:NAME}</code> stay. One thread at a time reads a
+ * partition.
  */
 final class WithoutPasswords implements BatchSource {
     private static final JsonMapper JSON = new JsonMapper();
     private static final String CONNECTOR = "connector-";
 
+    private record Setting(String connector, String key, String value) {}
+
     private final BatchSource source;
+    private final Set<Setting> shownByWorkers = new HashSet<>();
 
     /** The keys that are hidden although they need not be passwords, by topic and connector. */
     private final Map<String, Set<String>> unknownKeys = new ConcurrentSkipListMap<>();
 
-    WithoutPasswords(BatchSource source) {
+    /** @param reported the connectors as the workers show them */
+    WithoutPasswords(BatchSource source, List<ConnectorList.Row> reported) {
         this.source = source;
+        for (ConnectorList.Row row : reported) {
+            row.connector()
+                    .config()
+                    .forEach((key, value) ->
+                            shownByWorkers.add(new Setting(row.connector().name(), key, value)));
+        }
     }
 
     /** Names the hidden settings that a user would not expect to set again after a restore. Only the last configuration of a connector counts. */
@@ -50,8 +63,9 @@ final class WithoutPasswords implements BatchSource {
         unknownKeys.forEach(
                 (connector, keys) -> warnings.addOmission("The backup lacks these settings of connector " + connector
                         + ", because they may be secrets: " + String.join(", ", keys)
-                        + ". Add --with-passwords to save all settings, or list"
-                        + " the harmless ones in the connector's " + HarmlessSettings.SHOWN_KEYS + '.'));
+                        + ". A backup saves only what workers have shown in 'millrace connector describe'. Add"
+                        + " --with-passwords to save all settings, or write secrets as references and list the harmless"
+                        + " settings in the connector's " + HarmlessSettings.SHOWN_KEYS + '.'));
     }
 
     @Override
@@ -97,7 +111,8 @@ final class WithoutPasswords implements BatchSource {
     /** Workers generate the settings of tasks and their session key again. A status can have the {@code trace} of an error that quotes a secret. */
     private @Nullable ByteBuffer hide(String topic, Record record) {
         String key = record.hasKey() ? Utils.utf8(record.key().duplicate()) : "";
-        String connector = key.startsWith(CONNECTOR) ? key.substring(CONNECTOR.length()) + " in " + topic : "";
+        String name = key.startsWith(CONNECTOR) ? key.substring(CONNECTOR.length()) : "";
+        String connector = name + " in " + topic;
         unknownKeys.remove(connector);
         if (!record.hasValue() || key.startsWith("task-") || key.equals("session-key")) {
             return null;
@@ -110,8 +125,8 @@ final class WithoutPasswords implements BatchSource {
         }
         JsonNode original = root.deepCopy();
         if (root.path("properties") instanceof ObjectNode properties) {
-            Set<String> unknown = hideSettings(properties);
-            if (!unknown.isEmpty() && !connector.isEmpty()) {
+            Set<String> unknown = hideSettings(name, properties);
+            if (!unknown.isEmpty() && !name.isEmpty()) {
                 unknownKeys.put(connector, unknown);
             }
         }
@@ -122,7 +137,7 @@ final class WithoutPasswords implements BatchSource {
     }
 
     /** Returns the keys of which more than a recognized password is hidden. */
-    private static Set<String> hideSettings(ObjectNode properties) {
+    private Set<String> hideSettings(String connector, ObjectNode properties) {
         Map<String, String> config = new HashMap<>();
         properties.properties().stream()
                 .filter(setting -> setting.getValue().isTextual())
@@ -135,6 +150,10 @@ final class WithoutPasswords implements BatchSource {
             String saved = shown.contains(key)
                     ? recognized
                     : SecretText.replace(recognized, HarmlessSettings.unknownParts(key, recognized));
+            if (!shownByWorkers.contains(new Setting(connector, key, saved))
+                    && !shownByWorkers.contains(new Setting(connector, key, value))) {
+                saved = SecretText.hide(key, value, true);
+            }
             if (!saved.equals(recognized)) {
                 unknown.add(key);
             }

@@ -83,8 +83,12 @@ final class ProtobufLogicalValues {
                 && message.getAllFields().isEmpty();
     }
 
-    /** A decimal is read as text if the schema is that of a string. */
-    static Object read(Schema schema, Message message, AllowedLosses losses) {
+    /**
+     * A decimal is read as text if the schema is that of a string.
+     *
+     * @param truncatesTimes false to fail a time that is finer than milliseconds
+     */
+    static Object read(Schema schema, Message message, boolean truncatesTimes) {
         String type = message.getDescriptorForType().getFullName();
         try {
             return switch (type) {
@@ -100,13 +104,13 @@ final class ProtobufLogicalValues {
                             Math.toIntExact(Duration.ofHours(part(message, 0))
                                     .plusMinutes(part(message, 1))
                                     .plusSeconds(part(message, 2))
-                                    .plusMillis(millis(part(message, 3), losses))
+                                    .plusMillis(millis(part(message, 3), truncatesTimes))
                                     .toMillis()));
                 default ->
                     Timestamp.toLogical(
                             schema,
                             Instant.ofEpochSecond((Long) field(message, 0))
-                                    .plusMillis(millis(part(message, 1), losses))
+                                    .plusMillis(millis(part(message, 1), truncatesTimes))
                                     .toEpochMilli());
             };
         } catch (DateTimeException | ArithmeticException e) {
@@ -114,9 +118,9 @@ final class ProtobufLogicalValues {
         }
     }
 
-    private static int millis(int nanos, AllowedLosses losses) {
+    private static int millis(int nanos, boolean truncates) {
         int millis = Math.floorDiv(nanos, NANOS_PER_MILLI);
-        if (nanos % NANOS_PER_MILLI != 0 && !losses.digits()) {
+        if (nanos % NANOS_PER_MILLI != 0 && !truncates) {
             throw AllowedLosses.rounded("Connect's times have milliseconds, so " + nanos + " ns", millis + " ms");
         }
         return millis;

@@ -319,7 +319,7 @@ final class ProtobufPayloadReader implements PayloadReader {
                 schema,
                 value -> ProtobufLogicalValues.isEmptyDate(whole(value))
                         ? ConnectValues.orDefault(schema, null)
-                        : ProtobufLogicalValues.read(schema, (Message) value, losses));
+                        : ProtobufLogicalValues.read(schema, (Message) value, hasConfluentsName || losses.digits()));
     }
 
     private static SchemaBuilder scalar(FieldDescriptor field, JsonNode attributes, boolean followsConfluent) {

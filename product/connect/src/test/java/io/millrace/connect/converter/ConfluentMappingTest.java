@@ -28,6 +28,7 @@ import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.data.SchemaBuilder;
 import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.data.Timestamp;
 import org.apache.kafka.connect.errors.DataException;
 import org.apache.kafka.connect.storage.Converter;
 import org.junit.jupiter.api.AfterEach;
@@ -70,6 +71,19 @@ class ConfluentMappingTest {
         return configured(new ProtobufConverter())
                 .toConnectData(
                         "t", produced(SchemaType.PROTOBUF, "syntax = \"proto3\";" + file, List.of(message), json));
+    }
+
+    @Test
+    void truncatesAProtobufTimeToMilliseconds() throws Exception {
+        var event =
+                (Struct) protobuf("""
+                        import "google/protobuf/timestamp.proto";
+                        import "google/type/timeofday.proto";
+                        message Event { google.protobuf.Timestamp at = 1; google.type.TimeOfDay time = 2; }""", 0, "{\"at\": \"1970-01-01T00:00:01.002999Z\", \"time\": \"00:00:01.002999\"}")
+                        .value();
+
+        assertThat(List.of(event.get("at"), event.get("time")))
+                .containsOnly(Timestamp.toLogical(Timestamp.SCHEMA, 1002));
     }
 
     /** Confluent's converter imports no declaration of its options, and does not mark the entries of maps. */

@@ -183,6 +183,17 @@ class HelmTemplatesTest {
     }
 
     @Test
+    void letsKubernetesRefuseAnotherNameIfTheReleaseCannotBeSeen() throws Exception {
+        String name = "millrace-fullname-must-not-change";
+        var first = chart.render().find("ConfigMap", name);
+        var renamed = chart.render("--set", "fullnameOverride=kafka").find("ConfigMap", name);
+
+        assertThat(first.path("immutable").asBoolean()).isTrue();
+        assertThat(renamed.path("data")).isNotEqualTo(first.path("data"));
+        assertThat(chart.render("--set", "replicas=5").find("ConfigMap", name)).isEqualTo(first);
+    }
+
+    @Test
     void refusesToTurnTlsOnOrOffInARollingRestart() throws Exception {
         String withoutTls = "--set=tls.secretName=,insecure=true";
 

@@ -43,6 +43,7 @@ public final class BrokerKey {
     private volatile @Nullable ClusterKey key;
     private volatile boolean agreed;
     private volatile boolean required;
+    private volatile boolean joinsWithKey;
 
     /** The key for this broker's connections to itself, which need no agreement. Never stored; null until the first one. */
     private final AtomicReference<@Nullable ClusterKey> ownKey = new AtomicReference<>();
@@ -65,6 +66,7 @@ public final class BrokerKey {
         if (given.isPresent() && !isMember) {
             BrokerKey replaced = new BrokerKey(file, given.get());
             replaced.store();
+            replaced.joinsWithKey = true;
             return replaced;
         }
         return new BrokerKey(file, exists ? read(file).orElse(null) : null);
@@ -92,18 +94,32 @@ public final class BrokerKey {
     }
 
     /**
-     * Whether the cluster admitted only brokers with the key when this broker last knew its ACLs. A broker that has lost its own key cannot
+     * Whether the cluster admitted only brokers with the key when this broker last knew its ACLs, or it joins with a given key. A broker that has lost its own key cannot
      * check others, and has to get the key from them.
      */
     public boolean isRequired() {
-        return required && isKnown();
+        return (required || joinsWithKey) && isKnown();
+    }
+
+    /** Whether the key is required only because the operator has given it, and this broker does not have the ACLs yet. */
+    public boolean joinsWithKey() {
+        return joinsWithKey;
+    }
+
+    /** Stops requiring the given key, which a cluster without ACLs admits also if it is wrong. */
+    public void waiveGivenKey() {
+        joinsWithKey = false;
     }
 
     /** Remembers for the next start whether other brokers need the key. Blocks on the disk if that has changed. */
     public void storeRequired(boolean isRequired) throws IOException {
-        if (isRequired == required) {
-            return;
+        if (isRequired != required) {
+            writeRequired(isRequired);
         }
+        joinsWithKey = false;
+    }
+
+    private void writeRequired(boolean isRequired) throws IOException {
         Path marker = file.resolveSibling(REQUIRED);
         if (isRequired) {
             OwnerOnlyFile.write(

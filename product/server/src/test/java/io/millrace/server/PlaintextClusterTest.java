@@ -10,10 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.millrace.broker.cluster.join.PeerConnections;
+import io.millrace.security.ClusterKey;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class PlaintextClusterTest {
     private static final String LISTENERS = OPEN + "," + WITH_LOGIN;
+    private static final long IDENTITY_PROBE = 0x4d525045_77686f31L;
 
     @TempDir
     private Path data;
@@ -113,12 +116,50 @@ class PlaintextClusterTest {
     }
 
     @Test
+    void joiningBrokerAcceptsOnlyBrokersThatKnowTheGivenKey() throws Exception {
+        BrokerServer first = start("first", Map.of());
+        restrict(first);
+        Path key = data.resolve("first/meta/broker.key");
+        await().until(() -> Files.exists(key));
+        String seed = address(first, "PLAINTEXT");
+        int port;
+        try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        brokers.removeFirst().close();
+
+        var joining = new FutureTask<>(() -> start(
+                "second",
+                Map.of("listen", "PLAINTEXT://127.0.0.1:" + port, "join", seed, "join.key.file", key.toString())));
+        Thread.ofPlatform().daemon().start(joining);
+        int answer = await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsInstanceOf(ConnectException.class)
+                .until(() -> firstByteOfAnswer(port, IDENTITY_PROBE), _ -> true);
+        start("first", Map.of("listen", "PLAINTEXT://" + seed + "," + WITH_LOGIN));
+        joining.get();
+
+        assertThat(answer).isEqualTo(-1);
+    }
+
+    @Test
+    void joinsAClusterWithoutAclsWithTheKeyOfAnotherOne() throws Exception {
+        BrokerServer first = start("first", Map.of());
+        Path key =
+                Files.writeString(data.resolve("other.key"), ClusterKey.random().text());
+
+        BrokerServer second =
+                start("second", Map.of("join", address(first, "PLAINTEXT"), "join.key.file", key.toString()));
+
+        int port = Objects.requireNonNull(second.addresses().get("PLAINTEXT")).getPort();
+        await().until(() -> firstByteOfAnswer(port, IDENTITY_PROBE) >= 0);
+    }
+
+    @Test
     void startingBrokerAcceptsOnlyBrokersThatKnowTheKey() throws Exception {
         BrokerServer first = start("first", Map.of());
         BrokerServer second = start("second", Map.of("join", address(first, "PLAINTEXT")));
         int port = Objects.requireNonNull(second.addresses().get("PLAINTEXT")).getPort();
-        long probe = 0x4d525045_77686f31L; // asks a broker for its identity
-        assertThat(firstByteOfAnswer(port, probe)).isNotNegative();
+        assertThat(firstByteOfAnswer(port, IDENTITY_PROBE)).isNotNegative();
         restrict(first);
         await().until(() -> Files.exists(data.resolve("second/meta/broker.key.required")));
         Map<String, String> ofFirst = Map.of("listen", "PLAINTEXT://" + address(first, "PLAINTEXT") + "," + WITH_LOGIN);
@@ -131,7 +172,7 @@ class PlaintextClusterTest {
         Thread.ofPlatform().daemon().start(starting);
         int answer = await().atMost(Duration.ofMinutes(1))
                 .ignoreExceptionsInstanceOf(ConnectException.class)
-                .until(() -> firstByteOfAnswer(port, probe), _ -> true);
+                .until(() -> firstByteOfAnswer(port, IDENTITY_PROBE), _ -> true);
         start("first", ofFirst);
         starting.get();
 

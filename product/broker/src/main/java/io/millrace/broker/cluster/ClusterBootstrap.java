@@ -2,6 +2,7 @@ package io.millrace.broker.cluster;
 
 import io.millrace.broker.cluster.join.BrokerRemovedException;
 import io.millrace.broker.cluster.join.FormerCluster;
+import io.millrace.broker.cluster.join.IdentityProbe;
 import io.millrace.broker.cluster.join.JoinClient;
 import io.millrace.broker.cluster.join.JoinRequest;
 import io.millrace.broker.cluster.join.JoinResponse;
@@ -22,8 +23,10 @@ import io.millrace.quorum.ratis.RatisMetadataLog;
 import io.millrace.quorum.ratis.RatisSettings;
 import io.millrace.quorum.ratis.UpgradableMetadataLog;
 import io.millrace.quorum.ratis.state.QuorumMember;
+import io.millrace.security.BrokerKey;
 import io.millrace.system.HostAddresses;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -201,6 +204,7 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         try {
             if (!isCaughtUp(quorum)) {
                 requireOnlyOwner(identity, address);
+                waiveKeyInOpenCluster(addresses);
                 logWait(quorum.membership().members());
                 CompletableFuture<Void> reported =
                         addresses.isEmpty() ? new CompletableFuture<>() : reportAddress(others);
@@ -217,6 +221,17 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
         @Nullable BrokerRegistration last = quorum.image().brokers().get(identity.brokerId());
         if (member != null && last != null && !last.fenced()) {
             requireOnlyOwner(identity, member.address());
+        }
+    }
+
+    /** A cluster that needs no key has admitted this broker also with a wrong one, which would keep the controller out. */
+    private void waiveKeyInOpenCluster(List<String> addresses) {
+        BrokerKey key = router.key();
+        if (key != null
+                && key.joinsWithKey()
+                && addresses.stream()
+                        .anyMatch(other -> IdentityProbe.ask(Socket::new, other).isPresent())) {
+            key.waiveGivenKey();
         }
     }
 

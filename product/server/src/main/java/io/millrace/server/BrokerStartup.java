@@ -344,18 +344,22 @@ final class BrokerStartup {
                 network.listeners().brokerKey(),
                 ReplicationSettings.responseMsMax(values),
                 Math.ceilDiv(NetworkSettings.eventLoops(values), 2)));
-        ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
-                1, Thread.ofPlatform().name("replication-timer").daemon().factory());
-        timer.setRemoveOnCancelPolicy(true);
-        opened.add(timer::shutdownNow);
+        ScheduledThreadPoolExecutor timer = openTimer("replication-timer");
         Replication replication = opened.add(new Replication(
                 storage.logDirs().replicas(),
                 new ReplicationEnvironment(connections, timer, System::nanoTime, metadata.log()),
                 ReplicationSettings.replication(values)));
         LocalRequests local =
-                new LocalRequests(blocking, config.listeners().getFirst().name(), null);
+                new LocalRequests(blocking, openTimer("local-requests"), config.listeners().getFirst().name(), null);
         boolean canConnectToItself = !config.listeners().getFirst().isSasl() || config.hasTlsBetweenBrokers();
         return new Brokers(replication, connections, local, canConnectToItself ? connections : local);
+    }
+
+    private ScheduledThreadPoolExecutor openTimer(String thread) {
+        var timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name(thread).daemon().factory());
+        timer.setRemoveOnCancelPolicy(true);
+        opened.add(timer::shutdownNow);
+        return timer;
     }
 
     private static CompletableFuture<String> watch(Metadata metadata, Storage storage) {

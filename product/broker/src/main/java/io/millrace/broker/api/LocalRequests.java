@@ -35,12 +35,13 @@ import org.jspecify.annotations.Nullable;
  * Sends requests to this broker without a connection: those of a {@link User}, or those of the broker itself. That saves CPU, and on a listener with
  * SASL but without TLS a stand-alone broker could not prove that it is a broker.
  *
- * <p>Without a user, only for API keys whose handlers need no timers. Thread-safe.
+ * <p>Thread-safe.
  */
 public final class LocalRequests implements BrokerRequests {
     private static final String CLIENT_ID = "broker";
 
     private final Executor blocking;
+    private final ScheduledExecutorService eventLoop;
     private final String listenerName;
     private final @Nullable User user;
     private final CompletableFuture<RequestDispatcher> dispatcherFuture = new CompletableFuture<>();
@@ -48,15 +49,8 @@ public final class LocalRequests implements BrokerRequests {
     /**
      * A user in whose name requests are sent, so that ACLs, quotas and the audit log apply. The caller has to observe the
      * throttle time of responses.
-     *
-     * @param eventLoop one thread, which runs the handlers and their timers
      */
-    public record User(
-            ClientAccess access,
-            InetAddress address,
-            ScheduledExecutorService eventLoop,
-            ClientQuotas quotas,
-            UsageTable clients) {
+    public record User(ClientAccess access, InetAddress address, ClientQuotas quotas, UsageTable clients) {
         public ClientLimits limits() {
             return quotas.limits(access.principal().getName(), access.clientId());
         }
@@ -73,10 +67,13 @@ public final class LocalRequests implements BrokerRequests {
 
     /**
      * @param blocking runs work that may block
+     * @param eventLoop one thread, which runs the handlers and their timers
      * @param listenerName the listener whose addresses responses contain
      * @param user null for the broker itself
      */
-    public LocalRequests(Executor blocking, String listenerName, @Nullable User user) {
+    public LocalRequests(
+            Executor blocking, ScheduledExecutorService eventLoop, String listenerName, @Nullable User user) {
+        this.eventLoop = eventLoop;
         this.blocking = blocking;
         this.listenerName = listenerName;
         this.user = user;
@@ -96,7 +93,7 @@ public final class LocalRequests implements BrokerRequests {
     /** Encodes the request into the given memory, and releases the first reference with the response. */
     public <T extends ApiMessage> CompletableFuture<T> send(
             FrameMemory memory, ApiKeys key, short version, ApiMessage request, T response) {
-        return sendOn(user == null ? blocking : user.eventLoop(), memory, key, version, request, response);
+        return sendOn(eventLoop, memory, key, version, request, response);
     }
 
     /**
@@ -136,7 +133,8 @@ public final class LocalRequests implements BrokerRequests {
         ApiRequest request = new RequestDecoder(dispatcher.registry()).decode(frame);
         RequestHeader header = request.header();
         long startNanos = System.nanoTime();
-        var handled = dispatcher.dispatch(new Context(header, memory, blocking, listenerName, user), request);
+        var handled =
+                dispatcher.dispatch(new Context(header, memory, blocking, eventLoop, listenerName, user), request);
         long nanos = System.nanoTime() - startNanos;
         return handled.<T>thenApply(message -> {
                     int responseBytes = read(header, message, response);
@@ -186,8 +184,10 @@ public final class LocalRequests implements BrokerRequests {
             RequestHeader header,
             FrameMemory memory,
             Executor blocking,
+            ScheduledExecutorService eventLoop,
             String listenerName,
-            @Nullable User user) implements RequestContext {
+            @Nullable User user)
+            implements RequestContext {
         @Override
         public ClientAccess access() {
             return user == null ? ClientAccess.UNRESTRICTED : user.access();
@@ -242,14 +242,6 @@ public final class LocalRequests implements BrokerRequests {
         @Override
         public boolean connected() {
             return true;
-        }
-
-        @Override
-        public ScheduledExecutorService eventLoop() {
-            if (user == null) {
-                throw new UnsupportedOperationException("Requests without a connection have no event loop");
-            }
-            return user.eventLoop();
         }
 
         @Override

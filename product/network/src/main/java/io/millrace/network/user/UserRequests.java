@@ -40,6 +40,7 @@ public final class UserRequests implements BrokerRequests {
     private final Broker broker;
     private final LocalRequests.User user;
     private final Executor blocking;
+    private final ScheduledExecutorService eventLoop;
 
     /**
      * The parts of this broker that serve all users.
@@ -65,10 +66,10 @@ public final class UserRequests implements BrokerRequests {
                 .withClientId(client.clientId());
         this.broker = broker;
         this.blocking = blocking;
+        this.eventLoop = eventLoop;
         this.user = new LocalRequests.User(
                 access,
                 client.address(),
-                eventLoop,
                 network.clientQuotas(),
                 network.requestStats().clients());
     }
@@ -139,7 +140,7 @@ public final class UserRequests implements BrokerRequests {
     /** Records stay off the heap, as on the Kafka port: there the collector would copy them, and each write to a file would too. */
     private <T extends ApiMessage> CompletableFuture<T> sendLocally(
             ApiKeys key, short version, ApiMessage request, T response) {
-        var local = new LocalRequests(blocking, broker.listenerName(), user);
+        var local = new LocalRequests(blocking, eventLoop, broker.listenerName(), user);
         local.serve(broker.dispatcher());
         if (key != ApiKeys.PRODUCE) {
             return local.send(broker.id(), key, version, request, response);

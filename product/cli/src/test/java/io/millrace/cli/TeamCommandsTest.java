@@ -1,6 +1,7 @@
 package io.millrace.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.millrace.cli.command.ExitCode;
 import io.millrace.server.BrokerServer;
@@ -64,6 +65,24 @@ class TeamCommandsTest {
             commands.run("config set retention.ms=864000000 --topic a.t");
             commands.run("config set log.retention.ms=-1");
         }
+    }
+
+    @Test
+    void refusesToStartWithADefaultThatTakesATopicOutOfItsRange(@TempDir Path data) throws IOException {
+        try (BrokerServer broker = InProcessCommands.broker(data, Map.of("log.retention.hours", "240"))) {
+            var commands = InProcessCommands.of(broker);
+            commands.run("topic create a.t");
+            commands.run("topic create older.t");
+            commands.run("quota set --prefix a. min.retention.ms=8d");
+            commands.run("quota set --prefix older. max.retention.ms=1d");
+        }
+
+        assertThatThrownBy(() -> InProcessCommands.broker(data, Map.of()).close())
+                .hasMessageContainingAll("the topic a.t would have retention.ms=604800000", "topic-defaults");
+        InProcessCommands.broker(data, Map.of("log.retention.hours", "240")).close();
+        InProcessCommands.broker(data, Map.of("log.retention.hours", "200")).close();
+        Files.writeString(data.resolve("meta/topic-defaults"), "log.retention.hours=damaged");
+        InProcessCommands.broker(data, Map.of("log.retention.hours", "200")).close();
     }
 
     @Test

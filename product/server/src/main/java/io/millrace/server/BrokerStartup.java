@@ -79,6 +79,7 @@ import io.millrace.server.settings.NetworkSettings;
 import io.millrace.server.settings.ReplicationSettings;
 import io.millrace.server.settings.ReplicationUpdates;
 import io.millrace.server.settings.StorageSettings;
+import io.millrace.server.settings.TopicDefaultsFile;
 import io.millrace.server.settings.TopicSettingsResolver;
 import io.millrace.server.warmup.WarmUp;
 import io.millrace.standby.Standby;
@@ -312,6 +313,8 @@ final class BrokerStartup {
     }
 
     private Storage openStorage(Metadata metadata) throws IOException {
+        TopicDefaultsFile.check(
+                config.metadataDirectory(), metadata.config(), metadata.log().image());
         FileDescriptors descriptors =
                 FileDescriptors.ofProcess(config.directories().size());
         TopicSettingsResolver settings = new TopicSettingsResolver(metadata.brokerId(), metadata.config());
@@ -349,14 +352,18 @@ final class BrokerStartup {
                 storage.logDirs().replicas(),
                 new ReplicationEnvironment(connections, timer, System::nanoTime, metadata.log()),
                 ReplicationSettings.replication(values)));
-        LocalRequests local =
-                new LocalRequests(blocking, openTimer("local-requests"), config.listeners().getFirst().name(), null);
+        LocalRequests local = new LocalRequests(
+                blocking,
+                openTimer("local-requests"),
+                config.listeners().getFirst().name(),
+                null);
         boolean canConnectToItself = !config.listeners().getFirst().isSasl() || config.hasTlsBetweenBrokers();
         return new Brokers(replication, connections, local, canConnectToItself ? connections : local);
     }
 
     private ScheduledThreadPoolExecutor openTimer(String thread) {
-        var timer = new ScheduledThreadPoolExecutor(1, Thread.ofPlatform().name(thread).daemon().factory());
+        var timer = new ScheduledThreadPoolExecutor(
+                1, Thread.ofPlatform().name(thread).daemon().factory());
         timer.setRemoveOnCancelPolicy(true);
         opened.add(timer::shutdownNow);
         return timer;

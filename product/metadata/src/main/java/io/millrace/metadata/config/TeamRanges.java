@@ -8,6 +8,7 @@ import io.millrace.metadata.team.TeamLimits;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -40,14 +41,28 @@ public record TeamRanges(EffectiveConfig effective) {
      * @param broker the id of this broker, or empty for all brokers
      */
     Optional<String> refusalOfDefaults(ClusterImage image, String broker, Map<String, String> dynamic) {
+        return refusalOfDefaults(
+                image,
+                own -> effective.topicValues(image, own, broker, dynamic),
+                !dynamic.containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG));
+    }
+
+    /** Returns the reason why this broker cannot start with another file: a topic that is within a range would leave it. */
+    public Optional<String> refusalOfFile(ClusterImage image, EffectiveConfig next) {
+        return refusalOfDefaults(image, own -> next.topicValues(image, own), next.usesMinInSyncDefault(image));
+    }
+
+    /** @param changed gives the values of a topic after the change, from its own settings */
+    private Optional<String> refusalOfDefaults(
+            ClusterImage image, Function<Map<String, String>, ConfigValues> changed, boolean keepsMinInSyncDefault) {
         return image.topics().values().stream()
                 .map(TopicImage::name)
                 .flatMap(topic -> TeamLimits.forTopic(image, topic).stream().flatMap(team -> {
                     Map<String, String> own = image.configs(new ConfigResource(ConfigResource.Type.TOPIC, topic));
                     ConfigValues before = effective.topicValues(image, own);
-                    ConfigValues after = effective.topicValues(image, own, broker, dynamic);
+                    ConfigValues after = changed.apply(own);
                     boolean hadDefault = followsReplicas(image, own);
-                    boolean hasDefault = hadDefault && !dynamic.containsKey(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG);
+                    boolean hasDefault = hadDefault && keepsMinInSyncDefault;
                     return team.settings().stream()
                             .filter(setting -> refusal(team, topic, setting, before, hadDefault)
                                     .isEmpty())

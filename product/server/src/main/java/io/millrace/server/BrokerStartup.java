@@ -11,6 +11,7 @@ import io.millrace.broker.cluster.ClusterNode;
 import io.millrace.broker.cluster.NodeSettings;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.upgrade.ClusterMigration;
 import io.millrace.broker.memory.BrokerMemory;
 import io.millrace.broker.operation.Operation;
 import io.millrace.broker.operation.OperationDispatcher;
@@ -424,6 +425,7 @@ final class BrokerStartup {
         }
         List<Endpoint> endpoints = network.listeners().advertised();
         boolean isRestart = metadata.log().image().brokers().containsKey(metadata.brokerId());
+        ClusterMigration.deactivateSuperGroups(metadata.log(), metadata.brokerId(), AclSettings.of(values).superUsers());
         metadata.node().register(endpoints, storage.logDirs());
         storage.logDirs().reconcile(metadata.node().identity(), metadata.node().isMember());
         AdminUserBootstrap.Commands commands = command -> StartupWait.applyUntilConfirmed(metadata.log(), command);

@@ -15,9 +15,7 @@ import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
 import io.millrace.metadata.ClusterMember;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
-import io.millrace.metadata.MetadataCommand.RaiseFeatureLevel;
 import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog;
 import io.millrace.quorum.local.NodeIdentity;
@@ -143,9 +141,6 @@ final class BrokerAdmission {
         try {
             if (selfAdmitted) {
                 return;
-            }
-            if (metadata.image().featureLevel() < FeatureLevel.CLUSTER) {
-                StartupWait.apply(metadata, new RaiseFeatureLevel(FeatureLevel.CLUSTER));
             }
             NodeIdentity identity = node.identity();
             @Nullable BrokerRegistration self = metadata.image().brokers().get(identity.brokerId());

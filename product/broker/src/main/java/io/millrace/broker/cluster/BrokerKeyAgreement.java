@@ -44,9 +44,9 @@ final class BrokerKeyAgreement implements MetadataLog.ImageListener {
         }
     }
 
-    /** Older brokers cannot authenticate. */
+    /** A starting broker also sees the images from before a migration. */
     private static boolean mayPropose(ClusterImage image) {
-        return image.featureLevel() >= FeatureLevel.ACCESS && image.brokers().size() > 1;
+        return image.featureLevel() >= FeatureLevel.OLDEST && image.brokers().size() > 1;
     }
 
     /** A single broker with ACLs admits only brokers that know its key, so the operator has to find the file. */

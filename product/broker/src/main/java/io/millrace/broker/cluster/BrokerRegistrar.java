@@ -3,7 +3,6 @@ package io.millrace.broker.cluster;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.CommandResult;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.DataLoss;
 import io.millrace.metadata.MetadataCommand.RegisterBroker;
 import io.millrace.metadata.MetadataLog;
@@ -41,9 +40,8 @@ record BrokerRegistrar(Path metaDirectory, MetadataLog metadata, RatisMetadataLo
         Optional<CleanShutdownFile> previousRun = CleanShutdownFile.read(metaDirectory);
         Uuid bootId = PreviousRun.bootId();
         DataLoss loss = PreviousRun.loss(previousRun, bootId, durable);
-        boolean isNew = loss == DataLoss.ALL && metadata.image().featureLevel() >= FeatureLevel.LOST_REPLICAS;
-        Set<TopicIdPartition> existing = isNew ? logs.get() : Set.of();
-        if (loss == DataLoss.ALL && (!isNew || !existing.isEmpty())) {
+        Set<TopicIdPartition> existing = loss == DataLoss.ALL ? logs.get() : Set.of();
+        if (!existing.isEmpty()) {
             loss = DataLoss.NONE;
         } else if (previousRun.isPresent() && loss != DataLoss.NONE) {
             LOG.warn("The machine stopped while this broker ran. Records that had not reached the disk are fetched from"

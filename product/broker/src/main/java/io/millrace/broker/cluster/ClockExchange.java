@@ -48,7 +48,7 @@ final class ClockExchange {
 
     /**
      * Starts the reports. They follow each other at once until the result is completed, by the first agreed time or by the caller. It
-     * is false if the controller does not answer, as one of an older version.
+     * is false if the controller does not answer.
      */
     CompletableFuture<Boolean> start() {
         started = true;

@@ -252,7 +252,6 @@ record ClusterBootstrap(NodeSettings settings, PeerConnectionRouter router, Stri
                     "Waiting for an active controller, which needs a majority of the voters {}. If all other brokers have changed"
                             + " their addresses, start this one with --join and a new address",
                     members.stream()
-                            .filter(QuorumMember::isVoter)
                             .map(QuorumMember::address)
                             .toList());
         } else {

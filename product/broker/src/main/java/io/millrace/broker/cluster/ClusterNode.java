@@ -5,6 +5,7 @@ import io.millrace.broker.cluster.join.FormerCluster;
 import io.millrace.broker.cluster.join.PeerConnectionRouter;
 import io.millrace.broker.cluster.join.StartCheck;
 import io.millrace.broker.cluster.join.StartupWait;
+import io.millrace.broker.cluster.upgrade.ClusterMigration;
 import io.millrace.broker.slow.WorkSources;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.BrokerRegistration.Endpoint;
@@ -74,6 +75,7 @@ public final class ClusterNode implements AutoCloseable {
         UpgradableMetadataLog metadata = MetadataDamage.openStandalone(settings.metaDirectory(), witness);
         try {
             identity.requireCluster(metadata.image());
+            ClusterMigration.runAlone(settings.metaDirectory(), metadata);
         } catch (IOException e) {
             metadata.close();
             throw e;
@@ -99,6 +101,7 @@ public final class ClusterNode implements AutoCloseable {
             NodeSettings settings, PeerConnectionRouter router, String address, StartCheck check) throws IOException {
         ClusterBootstrap bootstrap = new ClusterBootstrap(settings, router, address);
         router.expectQuorum();
+        migration(settings, router).prepare();
         boolean joinsFirstCluster = !settings.join().isEmpty() && !NodeIdentity.isMember(settings.metaDirectory());
         if (!joinsFirstCluster
                 && (UpgradableMetadataLog.isCluster(settings.metaDirectory())
@@ -153,6 +156,7 @@ public final class ClusterNode implements AutoCloseable {
             check.run(identity.brokerId(), metadata.image());
             bootstrap.catchUp(identity, member.metadataQuorum());
             check.run(identity.brokerId(), metadata.image());
+            migration(settings, router).complete(metadata);
             StartupWait.applyUntilConfirmed(
                     metadata, settings.admission(identity.brokerId(), identity.directoryId(), bootstrap.address()));
             member.awaitAgreedTime();
@@ -163,6 +167,10 @@ public final class ClusterNode implements AutoCloseable {
             metadata.close();
             throw e;
         }
+    }
+
+    private static ClusterMigration migration(NodeSettings settings, PeerConnectionRouter router) {
+        return new ClusterMigration(settings.metaDirectory(), settings.join(), router.clientSockets());
     }
 
     private static void agreeOnKey(PeerConnectionRouter router, MetadataLog metadata) {

@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster;
 
+import io.millrace.broker.cluster.upgrade.ClusterMigration;
 import io.millrace.broker.load.FullDiskReporter;
 import io.millrace.broker.load.LoadReporter;
 import io.millrace.broker.slow.Demotions;
@@ -16,7 +17,6 @@ import io.millrace.quorum.ratis.QuorumMembership;
 import io.millrace.quorum.ratis.RatisMetadataLog;
 import io.millrace.quorum.ratis.RatisSettings;
 import io.millrace.quorum.ratis.UpgradableMetadataLog;
-import io.millrace.quorum.ratis.state.QuorumMember;
 import io.millrace.system.BlockingPool;
 import io.millrace.system.HostAddresses;
 import io.millrace.system.RestingTimer;
@@ -152,6 +152,9 @@ final class ClusterTasks implements AutoCloseable {
                 members = image.members();
                 members.values().forEach(this::updateAddress);
             }
+            if (ClusterMigration.isDue(image)) {
+                return 0;
+            }
             controller.tick(image, now);
             demotions.tick(controller.term());
             handover.tick(image, demotions.isDemoting(brokerId), now);
@@ -199,7 +202,6 @@ final class ClusterTasks implements AutoCloseable {
         loss.tick(
                 heartbeats.silentNanos(nowNanos),
                 () -> membership.members().stream()
-                        .filter(QuorumMember::isVoter)
                         .map(member -> new ControllerLoss.Voter(
                                 RatisSettings.brokerId(member.peer()) == brokerId,
                                 membership.refusedSince(member.peer()).isPresent()))

@@ -133,7 +133,7 @@ record ControlledShutdown(
 
     private boolean isOneOfTwoVoters() {
         List<QuorumMember> voters =
-                membership.members().stream().filter(QuorumMember::isVoter).toList();
+                membership.members();
         return voters.size() == 2
                 && voters.stream().anyMatch(voter -> voter.peer().startsWith(brokerId + "."));
     }

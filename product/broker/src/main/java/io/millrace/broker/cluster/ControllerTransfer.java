@@ -30,7 +30,6 @@ interface ControllerTransfer {
             @Override
             public List<String> successors(ClusterImage image) throws IOException {
                 return membership.members().stream()
-                        .filter(QuorumMember::isVoter)
                         .map(QuorumMember::peer)
                         .filter(peer -> !membership.isLeader() || membership.isConnected(peer))
                         .filter(peer -> image.members().values().stream()

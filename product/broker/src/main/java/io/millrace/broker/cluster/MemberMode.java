@@ -108,7 +108,6 @@ final class MemberMode implements ClusterMode {
             return false;
         }
         List<String> voters = quorum.membership().members().stream()
-                .filter(QuorumMember::isVoter)
                 .map(QuorumMember::peer)
                 .toList();
         return voters.contains(RatisSettings.peerId(identity))

@@ -3,7 +3,6 @@ package io.millrace.broker.cluster;
 import io.millrace.broker.cluster.join.StartupWait;
 import io.millrace.metadata.BrokerRegistration;
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AssignDirectories;
 import io.millrace.metadata.MetadataCommand.DirectoryAssignment;
 import io.millrace.metadata.MetadataLog;
@@ -11,13 +10,10 @@ import io.millrace.metadata.PartitionImage;
 import io.millrace.metadata.TopicImage;
 import io.millrace.protocol.KeptTopicName;
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicIdPartition;
 import org.apache.kafka.common.Uuid;
@@ -31,7 +27,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class MissingLogDirs {
     private static final Logger LOG = LoggerFactory.getLogger(MissingLogDirs.class);
-    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private MissingLogDirs() {}
 
@@ -53,22 +48,19 @@ public final class MissingLogDirs {
     }
 
     /**
-     * Reports all replicas without a log as lost. To be called between registration and unfencing. A cluster below
-     * {@link FeatureLevel.LOST_REPLICAS} does not support this. In that case it waits for the feature level if this
-     * broker could otherwise lead one of these partitions.
+     * Reports all replicas without a log as lost. To be called between registration and unfencing.
      *
      * @param stored partitions that have a log
-     * @return whether the cluster supports the report
+     * @return false if the cluster has removed this broker
      */
     public static boolean report(MetadataLog metadata, int brokerId, Set<TopicIdPartition> stored) throws IOException {
-        awaitFeatureLevel(metadata, brokerId, stored);
         ClusterImage image = metadata.image();
         @Nullable BrokerRegistration self = image.brokers().get(brokerId);
-        if (self == null || image.featureLevel() < FeatureLevel.LOST_REPLICAS) {
+        if (self == null) {
             return false;
         }
         List<DirectoryAssignment> lost =
-                lost(image, stored, partition -> partition.replicas().contains(brokerId), brokerId);
+                lost(image, stored, brokerId);
         if (!lost.isEmpty()) {
             LOG.warn("A log directory is missing. These replicas are fetched from other brokers: {}", lost);
             StartupWait.applyUntilConfirmed(metadata, new AssignDirectories(brokerId, self.epoch(), lost));
@@ -76,30 +68,8 @@ public final class MissingLogDirs {
         return true;
     }
 
-    /** If this broker led a partition with an empty log, the other replicas would truncate theirs. */
-    private static void awaitFeatureLevel(MetadataLog metadata, int brokerId, Set<TopicIdPartition> stored)
-            throws IOException {
-        boolean logged = false;
-        while (metadata.image().featureLevel() < FeatureLevel.LOST_REPLICAS
-                && !lost(metadata.image(), stored, partition -> partition.mayBeCompleteOn(brokerId), brokerId)
-                        .isEmpty()) {
-            if (!logged) {
-                LOG.warn(
-                        "A log directory is missing. It may have had partitions that this broker could lead, which"
-                                + " would delete their records on other brokers. Waiting for feature level {}: when all"
-                                + " brokers run this version, run 'millrace cluster upgrade --execute' at another broker",
-                        FeatureLevel.LOST_REPLICAS);
-                logged = true;
-            }
-            Optional<Throwable> failure = StartupWait.await(metadata.failure(), CHECK_INTERVAL);
-            if (failure.isPresent()) {
-                throw new IOException("Cannot write the cluster metadata", failure.get());
-            }
-        }
-    }
-
     private static List<DirectoryAssignment> lost(
-            ClusterImage image, Set<TopicIdPartition> stored, Predicate<PartitionImage> affected, int brokerId) {
+            ClusterImage image, Set<TopicIdPartition> stored, int brokerId) {
         // A log has another name, or a former id, if this broker has missed a deletion or a restoration.
         Set<TopicIdPartition> present = stored.stream()
                 .map(log -> KeptTopicName.of(image.deleted().currentId(log.topicId()), log.partition()))
@@ -108,7 +78,7 @@ public final class MissingLogDirs {
         for (TopicImage topic : image.topicsWithLogsOn(brokerId)) {
             List<Integer> partitions = new ArrayList<>();
             for (int index = 0; index < topic.partitions().size(); index++) {
-                if (affected.test(topic.partitions().get(index))
+                if (topic.partitions().get(index).replicas().contains(brokerId)
                         && !present.contains(KeptTopicName.of(topic.id(), index))) {
                     partitions.add(index);
                 }

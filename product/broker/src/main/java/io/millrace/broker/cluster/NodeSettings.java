@@ -1,6 +1,7 @@
 package io.millrace.broker.cluster;
 
 import io.millrace.metadata.ClusterImage;
+import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.FeatureLevelRange;
 import io.millrace.metadata.MetadataCommand.AdmitBroker;
 import io.millrace.metadata.controller.ControllerTasks;
@@ -50,8 +51,8 @@ public record NodeSettings(
         return !join.isEmpty() || UpgradableMetadataLog.isCluster(metaDirectory);
     }
 
-    /** The command that admits this broker to its cluster. */
+    /** The command that admits this broker to its cluster. A cluster that an older program runs at a lower level refuses it. */
     AdmitBroker admission(int id, Uuid directory, String address) {
-        return new AdmitBroker(id, directory, address, rack.orElse(null), FeatureLevelRange.KNOWN);
+        return new AdmitBroker(id, directory, address, rack.orElse(null), new FeatureLevelRange(FeatureLevel.OLDEST, FeatureLevel.LATEST));
     }
 }

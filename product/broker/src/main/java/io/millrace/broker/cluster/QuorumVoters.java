@@ -108,7 +108,7 @@ final class QuorumVoters {
         List<QuorumMember> members = membership.members();
         List<Candidate> candidates = candidates(image, members, nowNanos);
         Optional<List<QuorumMember>> next =
-                candidates.isEmpty() ? Optional.empty() : membership.plan(members, candidates);
+                candidates.isEmpty() ? Optional.empty() : VoterPlan.next(members, candidates);
         if (next.isPresent()) {
             change = new Change(members, next.get(), nowNanos, membership.step(members, next.get()));
         } else if (!candidates.isEmpty()

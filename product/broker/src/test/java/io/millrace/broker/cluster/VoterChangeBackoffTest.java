@@ -3,14 +3,13 @@ package io.millrace.broker.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.quorum.ratis.state.QuorumMember;
-import io.millrace.quorum.ratis.state.QuorumMember.Role;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 class VoterChangeBackoffTest {
-    private static final QuorumMember FIRST = new QuorumMember("1", "host-1", Role.VOTER);
-    private static final QuorumMember NEW = new QuorumMember("2", "host-2", Role.LISTENER);
+    private static final QuorumMember FIRST = new QuorumMember("1", "host-1");
+    private static final QuorumMember NEW = new QuorumMember("2", "host-2");
 
     private final VoterChangeBackoff backoff = new VoterChangeBackoff();
 

@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketAddress;
 import java.nio.ByteBuffer;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
 /**
@@ -16,8 +14,6 @@ import java.util.function.Supplier;
  */
 public final class PlainPeerSockets implements Supplier<Socket> {
     private final BrokerKey key;
-    /** Addresses that have refused a proof. The next connection is made without one: the broker may be an older version. */
-    private final Set<SocketAddress> withoutProof = ConcurrentHashMap.newKeySet();
 
     public PlainPeerSockets(BrokerKey key) {
         this.key = key;
@@ -51,17 +47,16 @@ public final class PlainPeerSockets implements Supplier<Socket> {
         @Override
         public void connect(SocketAddress address, int timeoutMs) throws IOException {
             super.connect(address, timeoutMs);
-            if (!withoutProof.remove(address) && key.isKnown()) {
+            if (key.isKnown()) {
                 setSoTimeout(timeoutMs);
-                authenticate(address);
+                authenticate();
                 setSoTimeout(0);
             }
         }
 
-        private void authenticate(SocketAddress address) throws IOException {
+        private void authenticate() throws IOException {
             byte[] challenge = requestChallenge(this);
             if (challenge.length < BrokerKey.CHALLENGE_BYTES) {
-                withoutProof.add(address);
                 throw new EOFException("it closed the connection when this broker wanted to authenticate");
             }
             getOutputStream().write(key.proof(challenge));

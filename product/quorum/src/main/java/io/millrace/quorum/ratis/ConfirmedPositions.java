@@ -55,7 +55,6 @@ final class ConfirmedPositions implements PeerNetwork.PositionCheck {
         PeerPosition own = own();
         QuorumView view = role.get().view();
         Set<String> voters = view.members().stream()
-                .filter(QuorumMember::isVoter)
                 .map(QuorumMember::peer)
                 .collect(Collectors.toSet());
         PositionVerdict verdict;

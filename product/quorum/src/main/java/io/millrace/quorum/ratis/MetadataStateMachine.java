@@ -30,18 +30,16 @@ import org.jspecify.annotations.Nullable;
 final class MetadataStateMachine extends BaseStateMachine {
     private final AppliedStateListener listener;
     private final DurableFileNames names;
-    private final Runnable onMembersChanged;
     private final VoterWitness witness;
     private final SnapshotFiles snapshots = new SnapshotFiles();
     private volatile AppliedState applied = AppliedState.NONE;
     private volatile PeerPosition loaded = PeerPosition.NONE;
 
     MetadataStateMachine(
-            AppliedStateListener listener, DurableFileNames names, Runnable onMembersChanged, VoterWitness witness) {
+            AppliedStateListener listener, DurableFileNames names, VoterWitness witness) {
         this.witness = witness;
         this.listener = listener;
         this.names = names;
-        this.onMembersChanged = onMembersChanged;
     }
 
     AppliedState applied() {
@@ -144,7 +142,6 @@ final class MetadataStateMachine extends BaseStateMachine {
                 && index <= applied.index() + 1) { // from the log; that of a snapshot may not be durable yet
             witness.confirm(QuorumFileCheck.voters(index, configuration));
         }
-        onMembersChanged.run();
     }
 
     @Override

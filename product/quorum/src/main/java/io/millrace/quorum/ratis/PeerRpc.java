@@ -43,7 +43,6 @@ final class PeerRpc implements RaftServerRpc {
     private final ElectionTimeouts timeouts;
     private final FirstElection firstElection;
     private final DurableFileNames names;
-    private final Runnable onConfiguration;
     private final RaftServer server;
     private final LogAppenders appenders;
 
@@ -53,7 +52,6 @@ final class PeerRpc implements RaftServerRpc {
         timeouts = dependencies.timeouts();
         firstElection = dependencies.firstElection();
         names = dependencies.names();
-        onConfiguration = dependencies.onConfiguration();
         appenders = dependencies.appenders();
         this.server = server;
     }
@@ -73,7 +71,6 @@ final class PeerRpc implements RaftServerRpc {
         return PeerRpcType.INSTANCE;
     }
 
-    /** The only call with which Ratis announces a configuration before it acts on it. */
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
         for (RaftPeer peer : peers) {
@@ -82,7 +79,6 @@ final class PeerRpc implements RaftServerRpc {
                 network.setConfiguredAddress(peer.getId().toString(), configured);
             }
         }
-        onConfiguration.run();
     }
 
     /** The candidate's vote for itself must be durable before other peers learn of the candidacy. A pre-vote promises nothing. */

@@ -2,10 +2,8 @@ package io.millrace.quorum.ratis;
 
 import io.millrace.quorum.ratis.election.ElectionTimeouts;
 import io.millrace.quorum.ratis.election.FirstElection;
-import io.millrace.quorum.ratis.listener.ListenerSupport;
 import io.millrace.quorum.ratis.peer.PeerNetwork;
 import java.time.Duration;
-import java.util.Optional;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
@@ -25,9 +23,7 @@ record PeerRpcFactory(Dependencies dependencies) implements ServerFactory {
             ElectionTimeouts timeouts,
             FirstElection firstElection,
             LogAppenders appenders,
-            DurableFileNames names,
-            ListenerSupport listeners,
-            Runnable onConfiguration) {
+            DurableFileNames names) {
         Parameters parameters() {
             Parameters parameters = new Parameters();
             parameters.put(DEPENDENCIES, this, Dependencies.class);
@@ -48,12 +44,7 @@ record PeerRpcFactory(Dependencies dependencies) implements ServerFactory {
     @Override
     public LogAppender newLogAppender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
         LogAppender appender = ServerFactory.super.newLogAppender(server, state, follower);
-        Optional<LogAppender> surplus = dependencies.listeners().surplus(appender);
-        if (surplus.isPresent()) {
-            return surplus.get();
-        }
         dependencies.appenders().add(appender);
-        dependencies.listeners().markIfMember(appender);
         return appender;
     }
 }

@@ -34,7 +34,7 @@ final class QuorumBootstrap {
         write(
                 settings.metaDirectory(),
                 settings.identity().clusterId(),
-                new QuorumMember(settings.self(), settings.advertised(), QuorumMember.Role.VOTER),
+                new QuorumMember(settings.self(), settings.advertised()),
                 image,
                 steps);
     }

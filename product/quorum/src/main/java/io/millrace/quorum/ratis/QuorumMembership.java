@@ -1,7 +1,6 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.metadata.controller.QuorumState;
-import io.millrace.quorum.ratis.listener.ListenerPlan;
 import io.millrace.quorum.ratis.state.QuorumMember;
 import io.millrace.quorum.ratis.state.QuorumView;
 import io.millrace.quorum.ratis.state.VoterPlan;
@@ -34,7 +33,7 @@ public final class QuorumMembership {
         this.settings = settings;
     }
 
-    /** The members of the Raft group, voters first. Empty before this broker has heard of the group. */
+    /** The voters. Empty before this broker has heard of the group. */
     public List<QuorumMember> members() {
         return node.view().members();
     }
@@ -48,12 +47,7 @@ public final class QuorumMembership {
     public boolean mayHaveSeveralVoters() {
         QuorumView view = node.view();
         return view.changing()
-                || view.members().stream().filter(QuorumMember::isVoter).count() != 1;
-    }
-
-    /** Returns the members after the next change that these brokers need, or empty if they need none. */
-    public Optional<List<QuorumMember>> plan(List<QuorumMember> members, List<VoterPlan.Candidate> brokers) {
-        return node.hasObservers() ? VoterPlan.next(members, brokers) : ListenerPlan.next(members, brokers);
+                || view.members().size() != 1;
     }
 
     /** Sets the current address of a peer. The Raft configuration keeps the old one, because Ratis ignores changes of addresses. */
@@ -69,7 +63,7 @@ public final class QuorumMembership {
         return node.refusedSince(peer);
     }
 
-    /** Whether this broker is connected to a voter or listener, or an observer fetches from it. If not, the leader tries to connect. */
+    /** Whether this broker is connected to a voter, or an observer fetches from it. If not, the leader tries to connect. */
     public boolean isConnected(String peer) {
         return node.isConnected(peer);
     }
@@ -114,25 +108,20 @@ public final class QuorumMembership {
     }
 
     private static List<String> describe(List<QuorumMember> members) {
-        return members.stream()
-                .map(member -> member.address() + (member.isVoter() ? "" : " without a vote"))
-                .toList();
+        return members.stream().map(QuorumMember::address).toList();
     }
 
     private SetConfigurationRequest request(RaftPeerId leader, List<QuorumMember> from, List<QuorumMember> to) {
         SetConfigurationRequest.Arguments arguments = SetConfigurationRequest.Arguments.newBuilder()
                 .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                .setServersInCurrentConf(raftPeers(from, QuorumMember.Role.VOTER))
-                .setListenersInCurrentConf(raftPeers(from, QuorumMember.Role.LISTENER))
-                .setServersInNewConf(raftPeers(to, QuorumMember.Role.VOTER))
-                .setListenersInNewConf(raftPeers(to, QuorumMember.Role.LISTENER))
+                .setServersInCurrentConf(raftPeers(from))
+                .setServersInNewConf(raftPeers(to))
                 .build();
         return new SetConfigurationRequest(client, leader, node.groupId(), lastCall.incrementAndGet(), arguments);
     }
 
-    private static List<RaftPeer> raftPeers(List<QuorumMember> members, QuorumMember.Role role) {
+    private static List<RaftPeer> raftPeers(List<QuorumMember> members) {
         return members.stream()
-                .filter(member -> member.role() == role)
                 .map(QuorumMembership::raftPeer)
                 .toList();
     }
@@ -141,7 +130,7 @@ public final class QuorumMembership {
         return RaftPeer.newBuilder()
                 .setId(member.peer())
                 .setAddress(member.address())
-                .setStartupRole(member.isVoter() ? RaftPeerRole.FOLLOWER : RaftPeerRole.LISTENER)
+.setStartupRole(RaftPeerRole.FOLLOWER)
                 .build();
     }
 
@@ -160,19 +149,17 @@ public final class QuorumMembership {
     }
 
     /**
-     * Makes one change that {@link #plan} has chosen. Fails without effect if the members have changed in between. If the change removes the
+     * Makes one change that {@link VoterPlan} has chosen. Fails without effect if the members have changed in between. If the change removes the
      * leader as a voter, this only transfers leadership, and the new leader makes the change.
      */
     public CompletableFuture<Void> step(List<QuorumMember> from, List<QuorumMember> to) {
-        if (leader().isEmpty() || to.stream().anyMatch(member -> member.isVoter() && isLeader(member))) {
+        if (leader().isEmpty() || to.stream().anyMatch(this::isLeader)) {
             return change(from, to);
         }
-        List<QuorumMember> successors =
-                to.stream().filter(QuorumMember::isVoter).toList();
-        return transferLeadership(successors.stream()
+        return transferLeadership(to.stream()
                 .filter(member -> isConnected(member.peer()))
                 .findFirst()
-                .orElse(successors.getFirst())
+                .orElse(to.getFirst())
                 .peer());
     }
 

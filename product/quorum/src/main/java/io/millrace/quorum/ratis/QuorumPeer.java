@@ -128,10 +128,6 @@ final class QuorumPeer implements Closeable {
         return role.raft().map(RaftNode::leaderTerm).orElse(OptionalLong.empty());
     }
 
-    boolean hasObservers() {
-        return applied.get().hasObservers();
-    }
-
     RaftGroupId groupId() {
         return group;
     }
@@ -143,11 +139,9 @@ final class QuorumPeer implements Closeable {
         role.raft().ifPresent(node -> node.tick(nowNanos));
         absence.update(view, applied.get().term(), role.timeouts().areRequestsSlow(), nowNanos)
                 .ifPresent(LOG::warn);
-        if (hasObservers()) {
-            Map<String, String> brokers = QuorumMember.addresses(applied.get().image());
+                    Map<String, String> brokers = QuorumMember.addresses(applied.get().image());
             feed.tick(brokers.keySet(), role.leader(), nowNanos);
             leading().ifPresentOrElse(leader -> observers.tick(brokers, leader), observers::reset);
-        }
         return isAtRest(view);
     }
 
@@ -157,7 +151,7 @@ final class QuorumPeer implements Closeable {
         boolean hasController = view.leader().isPresent() && state.term() >= view.term() && !view.changing();
         boolean leadsOthersThanVoters = view.isLedBy(self)
                 && state.image().members().size()
-                        != view.members().stream().filter(QuorumMember::isVoter).count();
+                        != view.members().size();
         return hasController
                 && !leadsOthersThanVoters
                 && !feed.hasWaitingFetches()
@@ -258,8 +252,7 @@ final class QuorumPeer implements Closeable {
         if (peer.equals(self)) {
             return true;
         }
-        boolean isObserver = hasObservers() && !view().hasVoter(peer);
-        return isObserver ? observers.isFetching(peer) : network.isConnected(peer);
+        return view().hasVoter(peer) ? network.isConnected(peer) : observers.isFetching(peer);
     }
 
     boolean isUnreachableObserver(String peer) {
@@ -276,7 +269,7 @@ final class QuorumPeer implements Closeable {
     Optional<Map<String, PeerPosition>> confirmedPositions() {
         return leading().map(leader -> {
             Map<String, PeerPosition> confirmed = leader.confirmedPositions();
-            for (String peer : observerCandidates()) {
+            for (String peer : allPeers()) {
                 PeerPosition fetched =
                         feed.lastFetch(peer).map(MetadataFeed.LastFetch::end).orElse(PeerPosition.NONE);
                 confirmed.merge(peer, fetched, PeerPosition::max);
@@ -285,10 +278,8 @@ final class QuorumPeer implements Closeable {
         });
     }
 
-    /** All brokers from feature level 7 on, otherwise none. */
-    private Set<String> observerCandidates() {
-        AppliedState state = applied.get();
-        return state.hasObservers() ? QuorumMember.addresses(state.image()).keySet() : Set.of();
+    private Set<String> allPeers() {
+        return QuorumMember.addresses(applied.get().image()).keySet();
     }
 
     /** See {@link QuorumMembership#quorum}. */
@@ -298,7 +289,7 @@ final class QuorumPeer implements Closeable {
         Set<String> peers = new LinkedHashSet<>();
         view.members().forEach(member -> peers.add(member.peer()));
         Set<Integer> registered = applied.get().image().brokers().keySet();
-        observerCandidates().stream()
+        allPeers().stream()
                 .filter(peer -> registered.contains(RatisSettings.brokerId(peer))
                         || feed.lastFetch(peer).isPresent())
                 .forEach(peers::add);

@@ -6,10 +6,7 @@ import io.millrace.metadata.command.QuorumRecoveryImage;
 import io.millrace.quorum.local.ClusterFile;
 import io.millrace.quorum.local.DirectoryLock;
 import io.millrace.quorum.local.NodeIdentity;
-import io.millrace.quorum.ratis.observer.ObserverLog;
 import io.millrace.quorum.ratis.state.AppliedState;
-import io.millrace.quorum.ratis.state.QuorumEntryCodec;
-import io.millrace.quorum.ratis.state.QuorumLogState;
 import io.millrace.quorum.ratis.state.QuorumMember;
 import io.millrace.system.DurableFiles;
 import java.io.IOException;
@@ -18,16 +15,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.Collections;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Objects;
 import java.util.OptionalInt;
 import org.apache.kafka.common.Uuid;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
-import org.apache.ratis.server.storage.RaftStorage;
-import org.apache.ratis.util.SizeInBytes;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers the metadata of a cluster that has lost the majority of its voters for good ({@code millrace cluster recover}). The metadata of one
@@ -100,7 +90,7 @@ public record QuorumRecovery(Path metaDirectory, NodeIdentity identity, ClusterI
         int id = identity.brokerId();
         ClusterMember self = Objects.requireNonNull(after.members().get(id));
         String peer = RatisSettings.peerId(id, self.directory());
-        QuorumMember member = new QuorumMember(peer, self.address(), QuorumMember.Role.VOTER);
+        QuorumMember member = new QuorumMember(peer, self.address());
         QuorumBootstrap.write(newFiles, identity.clusterId(), member, after, step -> {});
         identity.replaceDirectoryId(metaDirectory, self.directory());
     }
@@ -123,62 +113,10 @@ public record QuorumRecovery(Path metaDirectory, NodeIdentity identity, ClusterI
         }
     }
 
-    /** A broker that has been both voter and observer has two logs. As in an election, the later term counts, and then the longer log. */
     private static AppliedState read(Path metaDirectory, Uuid cluster) throws IOException {
         requireStopped(RatisProperties.storage(metaDirectory));
-        AppliedState observed = ObserverLog.read(RatisProperties.observer(metaDirectory));
         Path group = group(metaDirectory, cluster);
-        AppliedState replicated = Files.isDirectory(group) ? read(group) : AppliedState.NONE;
-        return Collections.max(
-                List.of(replicated, observed),
-                Comparator.comparingLong(AppliedState::term).thenComparingLong(AppliedState::index));
-    }
-
-    private static AppliedState read(Path group) throws IOException {
         requireStopped(group);
-        try (RaftStorage storage = RaftStorage.newBuilder()
-                .setDirectory(group.toFile())
-                .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStorageFreeSpaceMin(SizeInBytes.valueOf(0))
-                .build()) {
-            storage.initialize();
-            SnapshotFiles snapshots = new SnapshotFiles();
-            snapshots.init(storage);
-            Replay replay = new Replay(snapshots);
-            List<QuorumSegmentFile> segments = QuorumSegmentFile.list(group);
-            for (QuorumSegmentFile segment : segments) {
-                QuorumSegmentReader reader = new QuorumSegmentReader(segment, segment.equals(segments.getLast()));
-                for (@Nullable LogEntryProto entry = reader.next(); entry != null; entry = reader.next()) {
-                    replay.apply(entry);
-                }
-            }
-            return new AppliedState(replay.state, replay.lastTerm, replay.lastIndex);
-        }
-    }
-
-    /** Applies the entries after the newest snapshot. */
-    private static final class Replay {
-        private QuorumLogState state = QuorumLogState.of(ClusterImage.EMPTY);
-        private long lastTerm;
-        private long lastIndex = -1;
-
-        Replay(SnapshotFiles snapshots) throws IOException {
-            var newest = snapshots.refresh();
-            if (newest.isPresent()) {
-                state = SnapshotFiles.read(newest.get().getFile().getPath());
-                lastTerm = newest.get().getTerm();
-                lastIndex = newest.get().getIndex();
-            }
-        }
-
-        void apply(LogEntryProto entry) {
-            if (entry.getIndex() > lastIndex && entry.hasStateMachineLogEntry()) {
-                byte[] bytes = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                state = state.apply(QuorumEntryCodec.decode(bytes), entry.getTerm())
-                        .after();
-                lastTerm = entry.getTerm();
-                lastIndex = entry.getIndex();
-            }
-        }
+        return StoredQuorum.read(metaDirectory, group, _ -> false);
     }
 }

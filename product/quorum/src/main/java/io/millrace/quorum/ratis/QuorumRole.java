@@ -3,7 +3,6 @@ package io.millrace.quorum.ratis;
 import io.millrace.quorum.ratis.election.EarlyElection;
 import io.millrace.quorum.ratis.election.ElectionTimeouts;
 import io.millrace.quorum.ratis.election.FirstElection;
-import io.millrace.quorum.ratis.listener.ListenerSupport;
 import io.millrace.quorum.ratis.observer.LeaderAnnouncement;
 import io.millrace.quorum.ratis.observer.LeftGroupFile;
 import io.millrace.quorum.ratis.observer.MetadataObserver;
@@ -186,15 +185,13 @@ final class QuorumRole implements Closeable {
     }
 
     private List<RoleEffect> startFor(PeerRequestType type) {
-        @Nullable RaftNode node = raft;
-        if (node != null && !node.isFormerListener()) {
+        if (raft != null) {
             return List.of();
         }
         return switch (type) {
-            case APPEND_ENTRIES, INSTALL_SNAPSHOT -> step(new LeaderCalled(status(view())));
+            case APPEND_ENTRIES, INSTALL_SNAPSHOT -> step(new LeaderCalled());
             case REQUEST_VOTE ->
-                step(new CandidateCalled(
-                        status(view()), observer.view().leader().isPresent()));
+                step(new CandidateCalled(observer.view().leader().isPresent()));
             default -> List.of();
         };
     }
@@ -234,8 +231,7 @@ final class QuorumRole implements Closeable {
                 ratisStatus(state),
                 new RoleStatus.Observer(
                         observer.isRunning(), observer.position().index(), observer.outsideGroupAtNanos()),
-                view,
-                state.hasObservers());
+                view);
     }
 
     private Ratis ratisStatus(AppliedState state) {
@@ -288,7 +284,7 @@ final class QuorumRole implements Closeable {
         for (RoleEffect effect : effects) {
             switch (effect) {
                 case BeginChange _ -> beginChange();
-                case StartRatis(boolean mayListen) -> startRaft(mayListen);
+                case StartRatis _ -> startRaft();
                 case StopRatis _ -> stopRaft();
                 case ChangeTimeouts _ -> changeTimeouts();
                 case MarkAsLeft _ -> {
@@ -304,16 +300,15 @@ final class QuorumRole implements Closeable {
         }
     }
 
-    private void startRaft(boolean mayListen) throws IOException {
+    private void startRaft() throws IOException {
         LeftGroupFile.delete(observerDirectory);
         VoterWitness witness = new VoterWitness(RatisProperties.storage(settings.metaDirectory()));
         var _ = step(new RatisLogRead(QuorumFileCheck.run(group, witness)));
         QuorumLogRecovery.run(settings.metaDirectory(), group, flusher);
         SnapshotFiles.requireSupportedFeatureLevel(RatisProperties.snapshots(group));
-        ListenerSupport listeners = new ListenerSupport(
-                settings.metaDirectory(), group, () -> applied.get().hasObservers(), mayListen);
+        FormerListeners.remove(settings.metaDirectory(), group);
         RaftNode.Elections elections = new RaftNode.Elections(timeouts, firstElection);
-        RaftNode node = new RaftNode(settings, network, listeners, listener, flusher, elections, witness);
+        RaftNode node = new RaftNode(settings, network, listener, flusher, elections, witness);
         CompletableFuture<Void> start = new CompletableFuture<>();
         raftStart = start;
         try {
@@ -346,6 +341,6 @@ final class QuorumRole implements Closeable {
                 factor == 1 ? "fast again" : "slow");
         raft().ifPresent(RaftNode::closeForRestart);
         stopRaft();
-        startRaft(false);
+        startRaft();
     }
 }

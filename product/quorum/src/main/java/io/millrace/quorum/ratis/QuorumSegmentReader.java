@@ -6,6 +6,8 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +27,9 @@ final class QuorumSegmentReader {
     /** Configured in {@link RatisProperties}. */
     static final int MAX_UNFLUSHED_ENTRIES = 128;
 
-    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    static final String MAGIC = "RaftLog1";
+
+    private static final byte[] HEADER = MAGIC.getBytes(StandardCharsets.US_ASCII);
     private static final int CRC_BYTES = 4;
     private static final int PAGE_BYTES = 4096;
     private static final int VARINT_BITS = 7;
@@ -72,6 +76,15 @@ final class QuorumSegmentReader {
         lastIndex = entry.getIndex();
         position = end;
         return entry;
+    }
+
+    /** Returns all remaining entries. */
+    List<LogEntryProto> rest() throws IOException {
+        List<LogEntryProto> entries = new ArrayList<>();
+        for (@Nullable LogEntryProto entry = next(); entry != null; entry = next()) {
+            entries.add(entry);
+        }
+        return entries;
     }
 
     /** End of the last valid entry. */

@@ -2,7 +2,6 @@ package io.millrace.quorum.ratis;
 
 import io.millrace.quorum.ratis.election.ElectionTimeouts;
 import io.millrace.quorum.ratis.election.FirstElection;
-import io.millrace.quorum.ratis.listener.ListenerSupport;
 import io.millrace.quorum.ratis.observer.CommittedEntry;
 import io.millrace.quorum.ratis.observer.MetadataFeed;
 import io.millrace.quorum.ratis.peer.PeerNetwork;
@@ -15,8 +14,6 @@ import io.millrace.quorum.witness.VoterWitness;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +28,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
@@ -40,7 +36,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
@@ -70,7 +65,6 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     private final PeerRequestGate peerRequests = new PeerRequestGate();
     private final MetadataStateMachine machine;
     private final LogAppenders appenders = new LogAppenders();
-    private final ListenerSupport listeners;
     private final RaftServer server;
     private final RaftServer.Division division;
     private final RaftRequests requests;
@@ -91,7 +85,6 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     RaftNode(
             RatisSettings settings,
             PeerNetwork network,
-            ListenerSupport listeners,
             AppliedStateListener listener,
             DurableFileNames.Flusher flusher,
             Elections elections,
@@ -102,31 +95,27 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         timeoutFactor = timeouts.factor();
         timing = settings.timing().multipliedBy(timeoutFactor);
         toleratedSilence = settings.timing().toleratedSilence();
-        this.listeners = listeners;
         Uuid cluster = settings.identity().clusterId();
         DurableFileNames names =
                 new DurableFileNames(RatisProperties.group(settings.metaDirectory(), cluster), flusher);
-        machine = new MetadataStateMachine(listener, names, this::membersChanged, witness);
+        machine = new MetadataStateMachine(listener, names, witness);
         PeerRpcFactory.Dependencies dependencies = new PeerRpcFactory.Dependencies(
                 network,
                 timing.call(),
                 timeouts,
                 elections.first(),
                 appenders,
-                names,
-                listeners,
-                this::configurationSet);
+                names);
         server = RaftServer.newBuilder()
                 .setServerId(self)
-                .setGroup(RaftGroup.valueOf(
-                        group(cluster), listeners.initialPeers(settings.self(), settings.advertised())))
+                .setGroup(RaftGroup.valueOf(group(cluster)))
                 .setOption(RaftStorage.StartupOption.RECOVER)
                 .setStateMachine(machine)
                 .setProperties(RatisProperties.of(settings.withTiming(timing)))
                 .setParameters(dependencies.parameters())
                 .build();
         division = server.getDivision(group(cluster));
-        requests = new RaftRequests(division, names, listeners, machine, witness, elections.first());
+        requests = new RaftRequests(division, names, machine, witness, elections.first());
     }
 
     static RaftGroupId group(Uuid cluster) {
@@ -135,7 +124,6 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
 
     void start() throws IOException {
         server.start();
-        listeners.started(division);
     }
 
     RaftServer server() {
@@ -185,11 +173,6 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
                 && division.getRaftConf().getCurrentPeers(RaftPeerRole.FOLLOWER).size() > 1;
     }
 
-    /** See {@link ListenerSupport#isFormerListener}. */
-    boolean isFormerListener() {
-        return listeners.isFormerListener(division);
-    }
-
     OptionalLong leaderTerm() {
         DivisionInfo info = division.getInfo();
         long term = info.getCurrentTerm();
@@ -204,12 +187,13 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
     @Override
     public QuorumView view() {
         RaftConfiguration configuration = division.getRaftConf();
-        List<QuorumMember> members = new ArrayList<>();
-        add(members, configuration.getCurrentPeers(RaftPeerRole.FOLLOWER), QuorumMember.Role.VOTER);
-        add(members, configuration.getCurrentPeers(RaftPeerRole.LISTENER), QuorumMember.Role.LISTENER);
+        List<QuorumMember> members = configuration.getCurrentPeers(RaftPeerRole.FOLLOWER).stream()
+                .map(peer -> new QuorumMember(peer.getId().toString(), peer.getAddress()))
+                .sorted(Comparator.comparing(QuorumMember::peer))
+                .toList();
         boolean isAdding = appenders.running().stream()
                 .anyMatch(appender ->
-                        configuration.getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
+                        configuration.getPeer(appender.getFollowerId(), RaftPeerRole.FOLLOWER)
                                 == null);
         boolean isUncommitted = isLeader() && configuration.getLogEntryIndex() > committedIndex();
         return new QuorumView(
@@ -221,13 +205,6 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
 
     private static boolean isJoint(RaftConfiguration configuration) {
         return !configuration.getPreviousPeers(RaftPeerRole.FOLLOWER).isEmpty();
-    }
-
-    private static void add(List<QuorumMember> members, Collection<RaftPeer> peers, QuorumMember.Role role) {
-        peers.stream()
-                .map(peer -> new QuorumMember(peer.getId().toString(), peer.getAddress(), role))
-                .sorted(Comparator.comparing(QuorumMember::peer))
-                .forEach(members::add);
     }
 
     @Override
@@ -272,18 +249,6 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         RaftLog log = division.getRaftLog();
         return new PeerPosition(
                 division.getInfo().getCurrentTerm(), Math.max(log.getFlushIndex(), log.getSnapshotIndex()));
-    }
-
-    /** Called when a configuration takes effect, which is before it is committed. The first calls come before the group exists. */
-    private void configurationSet() {
-        if (machine.getLifeCycleState() != LifeCycle.State.NEW) {
-            listeners.configurationSet(division);
-        }
-    }
-
-    /** Called when a change of the members is committed. */
-    private void membersChanged() {
-        appenders.running().forEach(listeners::markIfMember);
     }
 
     /** On the leader, tells the followers the new commit index. */
@@ -456,10 +421,9 @@ final class RaftNode implements MetadataFeed.Source, Closeable {
         }
     }
 
-    /** The ids of all voters and listeners. During a change, both the old and the new ones. */
+    /** The ids of all voters. During a change, both the old and the new ones. */
     private static Set<String> peerIds(RaftConfiguration configuration) {
-        return Stream.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)
-                .flatMap(role -> configuration.getAllPeers(role).stream())
+        return configuration.getAllPeers(RaftPeerRole.FOLLOWER).stream()
                 .map(peer -> peer.getId().toString())
                 .collect(Collectors.toCollection(TreeSet::new));
     }

@@ -1,7 +1,6 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.quorum.ratis.election.FirstElection;
-import io.millrace.quorum.ratis.listener.ListenerSupport;
 import io.millrace.quorum.ratis.state.AppliedState;
 import io.millrace.quorum.witness.VoterWitness;
 import java.io.IOException;
@@ -33,7 +32,6 @@ final class RaftRequests {
     private final RaftServer raft;
     private final RaftServer.Division division;
     private final DurableFileNames names;
-    private final ListenerSupport listeners;
     private final MetadataStateMachine machine;
     private final VoterWitness witness;
     private final FirstElection firstElection;
@@ -41,7 +39,6 @@ final class RaftRequests {
     RaftRequests(
             RaftServer.Division division,
             DurableFileNames names,
-            ListenerSupport listeners,
             MetadataStateMachine machine,
             VoterWitness witness,
             FirstElection firstElection) {
@@ -51,7 +48,6 @@ final class RaftRequests {
         raft = division.getRaftServer();
         this.division = division;
         this.names = names;
-        this.listeners = listeners;
     }
 
     /** Only {@link PeerRequestType#SUBMIT} does not wait for a disk. */
@@ -79,16 +75,11 @@ final class RaftRequests {
      * shut down. Here it stays in the cluster, and may not know that yet, so the reply is only a rejection.
      */
     private RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-        RequestVoteReplyProto reply;
-        if (listeners.checksVotes(division)) {
-            reply = listeners.requestVote(division, request);
-        } else {
-            completeStart(request.getServerRequest());
-            reply = raft.requestVote(request);
-        }
+        completeStart(request.getServerRequest());
+RequestVoteReplyProto reply = raft.requestVote(request);
         if (!request.getPreVote()) {
             names.flush();
-            if (reply.getServerReply().getSuccess() && !listeners.checksVotes(division)) {
+            if (reply.getServerReply().getSuccess()) {
                 witness.confirm(reply.getTerm(), RaftLog.INVALID_LOG_INDEX);
             }
         }
@@ -148,13 +139,8 @@ final class RaftRequests {
                         Math.max(committed.index() + 1, entries.getFirst().getIndex()));
             }
         }
-        AppendEntriesRequestProto passed = withoutTermZero(request);
-        MessageLite reply = listeners.checksVotes(division)
-                ? listeners.appendEntries(division, passed)
-                : raft.appendEntries(passed);
-        if (!entries.isEmpty()
-                && reply instanceof AppendEntriesReplyProto appended
-                && appended.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+        AppendEntriesReplyProto reply = raft.appendEntries(withoutTermZero(request));
+if (!entries.isEmpty() && reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
             witness.confirm(
                     entries.getLast().getTerm(),
                     Math.min(entries.getLast().getIndex(), division.getRaftLog().getFlushIndex()));
@@ -165,9 +151,7 @@ final class RaftRequests {
     /** The leader repeats a slow request, and Ratis writes the configuration of a snapshot without a lock. */
     private synchronized MessageLite installSnapshot(InstallSnapshotRequestProto request) throws IOException {
         witness.mayTruncate(request.getLeaderTerm(), machine.applied().index() + 1);
-        return listeners.checksVotes(division)
-                ? listeners.installSnapshot(division, request)
-                : raft.installSnapshot(request);
+        return raft.installSnapshot(request);
     }
 
     private static CompletableFuture<byte[]> completed(MessageLite reply) {

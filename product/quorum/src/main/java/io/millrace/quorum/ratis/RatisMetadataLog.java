@@ -1,7 +1,6 @@
 package io.millrace.quorum.ratis;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.ImageDelta;
 import io.millrace.metadata.ImagePublisher;
 import io.millrace.metadata.MetadataCommand;
@@ -104,8 +103,7 @@ public final class RatisMetadataLog implements MetadataLog {
 
     @Override
     public CompletableFuture<Applied> submit(MetadataCommand command, long term) {
-        return encodeAndSubmit(
-                command, image().featureLevel() < FeatureLevel.CONTROLLER_TERMS ? QuorumEntry.ANY_TERM : term);
+        return encodeAndSubmit(command, term);
     }
 
     private CompletableFuture<Applied> encodeAndSubmit(MetadataCommand command, long term) {

@@ -2,6 +2,7 @@ package io.millrace.quorum.ratis;
 
 import io.millrace.metadata.UnsupportedFeatureLevelException;
 import io.millrace.metadata.codec.MetadataFormatException;
+import io.millrace.quorum.ratis.state.AppliedState;
 import io.millrace.quorum.local.CorruptMetadataException;
 import io.millrace.quorum.ratis.state.QuorumLogState;
 import io.millrace.quorum.ratis.state.SnapshotFormatV1;
@@ -72,16 +73,22 @@ final class SnapshotFiles implements StateMachineStorage {
                 : -1;
     }
 
+    /** The state in the newest snapshot, or {@link AppliedState#NONE}. */
+    static AppliedState readNewest(Path directory) throws IOException {
+        Optional<Path> newest = Files.exists(directory) ? newest(directory) : Optional.empty();
+        if (newest.isEmpty()) {
+            return AppliedState.NONE;
+        }
+        TermIndex position = position(newest.get());
+        return new AppliedState(read(newest.get()), position.getTerm(), position.getIndex());
+    }
+
     /** Checked before Ratis starts, because Ratis would hide the message among many stack traces. */
     static void requireSupportedFeatureLevel(Path directory) throws IOException {
-        Optional<Path> newest = Files.exists(directory) ? newest(directory) : Optional.empty();
-        if (newest.isPresent()) {
-            try {
-                UnsupportedFeatureLevelException.check(
-                        read(newest.get()).image().featureLevel());
-            } catch (UnsupportedFeatureLevelException e) {
-                throw new IOException(e.getMessage(), e);
-            }
+        try {
+            UnsupportedFeatureLevelException.check(readNewest(directory).image().featureLevel());
+        } catch (UnsupportedFeatureLevelException e) {
+            throw new IOException(e.getMessage(), e);
         }
     }
 

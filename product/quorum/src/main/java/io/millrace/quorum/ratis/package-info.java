@@ -1,6 +1,6 @@
 /**
  * The metadata log of a cluster, on Apache Ratis. The voters are a Raft group, whose leader is the active controller. The other brokers are
- * observers ({@link io.millrace.quorum.ratis.observer}), or below feature level 7 listeners ({@link io.millrace.quorum.ratis.listener}).
+ * observers ({@link io.millrace.quorum.ratis.observer}).
  *
  * <pre>
  * submit -> {@link io.millrace.quorum.ratis.PendingCommands} -> QuorumPeer -> Raft log of the leader and of a majority

@@ -53,7 +53,11 @@ public final class MetadataWitness implements MetadataLog.ImageListener {
     }
 
     private static WitnessFile file(Path metaDirectory) {
-        return new WitnessFile(metaDirectory.resolveSibling(metaDirectory.getFileName() + ".witness"), "MRMETWIT");
+        return new WitnessFile(path(metaDirectory), "MRMETWIT");
+    }
+
+    public static Path path(Path metaDirectory) {
+        return metaDirectory.resolveSibling(metaDirectory.getFileName() + ".witness");
     }
 
     /** Writes the file {@code identity} again if it is damaged, or missing beside other data. */

@@ -19,7 +19,6 @@ import io.millrace.quorum.ratis.observer.ObserverLog;
 import io.millrace.quorum.ratis.peer.PeerPosition;
 import io.millrace.quorum.ratis.state.QuorumEntry;
 import io.millrace.quorum.ratis.state.QuorumEntryCodec;
-import io.millrace.quorum.ratis.state.QuorumMember.Role;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -275,7 +274,7 @@ class ObserverTest {
         group.observe(1);
         QuorumMembership leader = group.log(0).membership();
         group.slowDown(Duration.ofMillis(50), TestQuorum.FAST);
-        var promotion = leader.change(List.of(group.member(0, Role.VOTER), group.member(1, Role.VOTER)));
+        var promotion = leader.change(List.of(group.member(0), group.member(1)));
         await("the second entry in the leader's log")
                 .pollInterval(Duration.ofMillis(1))
                 .until(() -> promotion.isDone() || (leader.members().size() == 2 && !leader.isChanging()));

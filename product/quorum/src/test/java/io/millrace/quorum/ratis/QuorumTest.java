@@ -12,7 +12,6 @@ import io.millrace.metadata.MetadataCommand.UnregisterBroker;
 import io.millrace.metadata.MetadataLog.Applied;
 import io.millrace.quorum.ratis.RatisSettings.Timing;
 import io.millrace.quorum.ratis.state.QuorumMember;
-import io.millrace.quorum.ratis.state.QuorumMember.Role;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -85,22 +84,20 @@ class QuorumTest {
         return group.allocate(broker);
     }
 
-    private List<Role> roles() throws Exception {
-        return group.log(group.leader()).membership().members().stream()
-                .map(QuorumMember::role)
-                .toList();
+    private List<QuorumMember> voters() {
+ return group.log(group.leader()).membership().members();
     }
 
     @Test
     void appliesTheSameCommandsOnAllBrokersThatJoin() throws Exception {
         group.join(1, 2);
-        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
+        assertThat(voters()).hasSize(3);
         for (int i = 0; i < 30; i++) {
             assertThat(allocate(i % 3)).isEqualTo(i);
         }
         assertThat(group.awaitSameImage().nextProducerId()).isEqualTo(30);
         group.join(3);
-        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
+        assertThat(voters()).hasSize(3);
         assertThat(allocate(3)).isEqualTo(30);
         assertThat(group.awaitSameImage()).isEqualTo(group.log(3).image());
     }
@@ -217,7 +214,7 @@ class QuorumTest {
         apply(group.log(group.leader()), new UnregisterBroker(empty));
         group.replaceDirectory(empty);
         group.join(empty);
-        assertThat(roles()).containsExactly(Role.VOTER, Role.VOTER, Role.VOTER);
+        assertThat(voters()).hasSize(3);
         assertThat(group.awaitSameImage()).isEqualTo(group.log(empty).image());
     }
 
@@ -238,7 +235,7 @@ class QuorumTest {
         await().untilAsserted(() -> {
             group.reconcile();
             List<QuorumMember> members = group.log(group.leader()).membership().members();
-            assertThat(members).hasSize(3).allMatch(QuorumMember::isVoter);
+            assertThat(members).hasSize(3);
             assertThat(members).noneMatch(member -> member.peer().equals(peer(leaving)));
         });
         excluded.close();
@@ -315,7 +312,7 @@ class QuorumTest {
             RatisMetadataLog otherLog = other.start(1);
             List<QuorumMember> withOther =
                     new ArrayList<>(group.log(0).membership().members());
-            withOther.add(other.member(1, Role.VOTER));
+            withOther.add(other.member(1));
             assertThatThrownBy(() -> group.log(0).membership().change(withOther).get(60, TimeUnit.SECONDS))
                     .isNotNull();
             assertThat(group.log(0).membership().members()).hasSize(1);

@@ -7,7 +7,6 @@ import io.millrace.metadata.FeatureLevel;
 import io.millrace.metadata.MetadataCommand.AllocateProducerIds;
 import io.millrace.metadata.TestSeed;
 import io.millrace.quorum.ratis.state.QuorumMember;
-import io.millrace.quorum.ratis.state.QuorumMember.Role;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -17,24 +16,22 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** Promotions and demotions of listeners and of observers, each interrupted by an election and by kills. {@code -Dchanges=N} runs more of them. */
+/** Promotions and demotions of observers, each interrupted by an election and by kills. {@code -Dchanges=N} runs more of them. */
 @Timeout(300)
 @Tag("system")
 class RandomRoleChangeTest {
     private static final int CHANGES = Integer.getInteger("changes", 3);
     private static final int BROKERS = 3;
 
-    @ParameterizedTest
-    @ValueSource(ints = {FeatureLevel.ACCESS, FeatureLevel.SELF_REPAIR})
-    void commitsAfterEachInterruptedChange(int featureLevel, @TempDir Path directory) throws Exception {
+    @Test
+    void commitsAfterEachInterruptedChange(@TempDir Path directory) throws Exception {
         Random random = new Random(TestSeed.next());
         try (TestQuorum group = new TestQuorum(directory)) {
-            group.createCluster(featureLevel);
+            group.createCluster(FeatureLevel.LATEST);
             group.join(1, 2);
             for (int i = 1; i <= CHANGES; i++) {
                 interruptChange(group, random);
@@ -75,13 +72,11 @@ class RandomRoleChangeTest {
 
     private static List<QuorumMember> withOtherRole(TestQuorum group, List<QuorumMember> members, int broker)
             throws IOException {
-        QuorumMember voter = group.member(broker, Role.VOTER);
+        QuorumMember voter = group.member(broker);
         List<QuorumMember> changed = new ArrayList<>(members);
         changed.removeIf(member -> member.peer().equals(voter.peer()));
         if (!members.contains(voter)) {
             changed.add(voter);
-        } else if (!group.log(broker).node().hasObservers()) {
-            changed.add(voter.withRole(Role.LISTENER));
         }
         return changed;
     }

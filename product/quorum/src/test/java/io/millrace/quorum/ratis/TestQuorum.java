@@ -45,7 +45,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Uuid;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.FileUtils;
 
@@ -188,7 +187,7 @@ public final class TestQuorum implements AutoCloseable {
                 broker, settings.identity().directoryId(), settings.advertised(), null, FeatureLevelRange.KNOWN);
     }
 
-    /** Starts a new broker of a cluster with observers, and returns when it has caught up. */
+    /** Starts a new broker, and returns when it has caught up. */
     RatisMetadataLog observe(int broker) throws Exception {
         admit(broker);
         RatisMetadataLog log = start(broker);
@@ -213,28 +212,15 @@ public final class TestQuorum implements AutoCloseable {
         return log(broker).node().role().raft();
     }
 
-    /** Starts a new broker with Ratis, as the first call of a leader does. */
-    public RaftServer.Division startRaft(int broker) throws IOException {
-        return start(broker)
-                .node()
-                .role()
-                .raftFor(PeerRequestType.APPEND_ENTRIES)
-                .division();
-    }
-
-    public RaftPeer raftPeer(int broker) throws IOException {
-        return QuorumMembership.raftPeer(member(broker, QuorumMember.Role.VOTER));
-    }
-
     RaftServer.Division division(int broker) {
         return raft(broker).orElseThrow().division();
     }
 
-    /** Makes these brokers the voters, and leaves no listeners. */
+    /** Makes these brokers the voters. */
     void changeVoters(int... brokers) throws IOException {
         List<QuorumMember> voters = new ArrayList<>();
         for (int broker : brokers) {
-            voters.add(member(broker, QuorumMember.Role.VOTER));
+            voters.add(member(broker));
         }
         change(voters);
     }
@@ -251,9 +237,9 @@ public final class TestQuorum implements AutoCloseable {
         return log;
     }
 
-    public QuorumMember member(int broker, QuorumMember.Role role) throws IOException {
+    public QuorumMember member(int broker) throws IOException {
         RatisSettings settings = settings(broker);
-        return new QuorumMember(settings.self(), settings.advertised(), role);
+        return new QuorumMember(settings.self(), settings.advertised());
     }
 
     VoterPlan.Candidate candidate(int broker) throws IOException {
@@ -264,12 +250,7 @@ public final class TestQuorum implements AutoCloseable {
     /** Starts brokers, and makes them voters as far as the plan needs them. */
     void join(int... brokers) throws Exception {
         for (int broker : brokers) {
-            if (log(leader()).node().hasObservers()) {
-                observe(broker);
-            } else {
-                admit(broker);
-                start(broker);
-            }
+            observe(broker);
         }
         reconcile();
     }
@@ -290,7 +271,7 @@ public final class TestQuorum implements AutoCloseable {
                 .pollDelay(Duration.ZERO)
                 .until(() -> {
                     List<QuorumMember> members = membership.members();
-                    Optional<List<QuorumMember>> next = membership.plan(members, candidates);
+                    Optional<List<QuorumMember>> next = VoterPlan.next(members, candidates);
                     if (next.isPresent()) {
                         membership
                                 .step(members, next.get())

@@ -4,6 +4,7 @@ import static io.millrace.compat.JavaClients.done;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
+import org.apache.kafka.common.config.ConfigResource;
 import io.millrace.compat.BrokerUnderTest;
 import io.millrace.compat.Checkout;
 import io.millrace.compat.ForkedCommand;
@@ -232,6 +233,55 @@ class ReleasedDataIT {
         }
     }
 
+    /** Three voters and the listener d, with 20 records in "orders", and in "assigned" on the brokers 3 and 0. */
+    @Test
+    void clusterWithListenerMigratesAlthoughItsBrokersAreKilled() throws IOException {
+        Path directories = unpacked(LEVEL_6, "four");
+        try (var first = StartedBroker.launchOn(directories.resolve("a"), "level-6-a", Map.of())) {
+            var join = Map.of("--join", first.bootstrap());
+            killAt(first, "Copied the metadata");
+            first.launch();
+            try (var listener = StartedBroker.launchOn(directories.resolve("d"), "level-6-d", join)) {
+                killAt(listener, "Waiting for");
+                listener.launch();
+                try (var second = StartedBroker.launchOn(directories.resolve("b"), "level-6-b", join)) {
+                    List<StartedBroker> present = List.of(first, second, listener);
+                    Awaitility.await("the migration")
+                            .atMost(JavaClients.LIMIT)
+                            .until(() -> (first.log() + second.log() + listener.log()).contains("has migrated"));
+                    present.forEach(StartedBroker::kill);
+                    present.forEach(StartedBroker::launch);
+                    present.forEach(StartedBroker::awaitReady);
+                    try (var late = StartedBroker.launchOn(directories.resolve("c"), "level-6-c", join)) {
+                        late.awaitReady();
+                        assertMigrated(late);
+                    }
+                }
+            }
+        }
+    }
+
+    private static void killAt(StartedBroker broker, String line) {
+        Awaitility.await(line)
+                .atMost(JavaClients.LIMIT)
+                .pollInterval(Duration.ofMillis(10))
+                .until(() -> broker.log().contains(line));
+        broker.kill();
+    }
+
+    private static void assertMigrated(StartedBroker broker) {
+        var clients = new JavaClients(broker.bootstrap());
+        assertThat(clients.readAll("orders", 4)).hasSize(20);
+        assertThat(clients.readAll("assigned", 2)).hasSize(20);
+        try (var admin = clients.admin()) {
+            var orders = new ConfigResource(ConfigResource.Type.TOPIC, "orders");
+            assertThat(done(admin.describeConfigs(List.of(orders)).all()).values())
+                    .extracting(config -> config.get("min.insync.replicas").value())
+                    .containsExactly("2");
+            assertThat(done(admin.describeMetadataQuorum().quorumInfo()).observers()).hasSize(1);
+        }
+    }
+
     @Test
     void clusterWithObserverKeepsContentsAndDeletedTopic() throws IOException {
         Path directories = unpacked(LEVEL_7, "four");
@@ -292,10 +342,7 @@ class ReleasedDataIT {
         var settings = Map.of("remote.storage.url", LEVEL_8_STORE, "super.users", "User:ANONYMOUS;Group:ops");
         try (var broker = StartedBroker.launchOn(directory, "level-9-super-group", settings)) {
             broker.awaitReady();
-            assertThat(broker.millrace("cluster", "upgrade", "--execute")
-                            .assertSucceeded()
-                            .err())
-                    .contains("'millrace acl activate': ops.");
+            assertThat(broker.log()).contains("'millrace acl activate': ops.");
             var _ = millrace(broker, "user", "groups", "olga", "--add", "ops");
             String[] check = "acl check --user olga --cluster --alter".split(" ", -1);
             assertThat(broker.millrace(check).out()).contains("Denied");

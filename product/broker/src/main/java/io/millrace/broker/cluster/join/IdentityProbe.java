@@ -28,12 +28,8 @@ public record IdentityProbe(Uuid process, Uuid directory) {
     private static final Logger LOG = LoggerFactory.getLogger(IdentityProbe.class);
     private static final int TIMEOUT_MS = 3_000;
 
-    /** Without TLS, a broker that has no key yet closes the first connection. */
-    private static final int ATTEMPTS = 2;
-
-    /** Empty if nothing answers, or a broker of release 1.0 or older. Blocks. */
+    /** Empty if nothing answers. Blocks. */
     public static Optional<IdentityProbe> ask(Supplier<Socket> sockets, String address) {
-        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             try (Socket socket = sockets.get()) {
                 socket.connect(HostAddresses.OF_PROCESS.resolve(address), TIMEOUT_MS);
                 socket.setSoTimeout(TIMEOUT_MS);
@@ -48,7 +44,6 @@ public record IdentityProbe(Uuid process, Uuid directory) {
             } catch (IOException e) {
                 LOG.debug("{} does not say which broker it is", address, e);
             }
-        }
         return Optional.empty();
     }
 

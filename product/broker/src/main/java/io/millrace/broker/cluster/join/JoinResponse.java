@@ -1,5 +1,6 @@
 package io.millrace.broker.cluster.join;
 
+import io.millrace.metadata.FeatureLevel;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -13,6 +14,7 @@ import org.apache.kafka.common.Uuid;
  *  8  outcome  int8: 0 admitted, 1 refused, 2 retry, 3 without cluster, 4 removed
  *  9  cluster    2 x int64, if admitted   |  9  reason  string, if 1 or 2   |  9  version  int64, if 4
  * 25  broker id  int32
+ *     latest   int32: latest feature level that the responding broker supports. Release 1.2 and older close the connection instead
  * </pre>
  */
 public sealed interface JoinResponse {
@@ -65,6 +67,7 @@ public sealed interface JoinResponse {
                 out.writeLong(removed.version);
             }
         }
+        out.writeInt(FeatureLevel.LATEST);
         out.flush();
     }
 

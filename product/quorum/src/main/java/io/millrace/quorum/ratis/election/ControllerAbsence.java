@@ -30,7 +30,7 @@ public final class ControllerAbsence {
      */
     public Optional<String> update(QuorumView view, long appliedTerm, boolean areRequestsSlow, long nowNanos) {
         if (!view.members().isEmpty()) {
-            voters = view.members().stream().filter(QuorumMember::isVoter).toList();
+            voters = view.members();
         }
         long absentNanos = nowNanos - since.orElse(nowNanos);
         long seconds = TimeUnit.NANOSECONDS.toSeconds(absentNanos);

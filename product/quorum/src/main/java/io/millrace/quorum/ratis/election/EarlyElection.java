@@ -20,7 +20,6 @@ public record EarlyElection(String self, Predicate<String> hasStopped, Predicate
             return false;
         }
         List<String> voters = view.members().stream()
-                .filter(QuorumMember::isVoter)
                 .map(QuorumMember::peer)
                 .sorted()
                 .toList();

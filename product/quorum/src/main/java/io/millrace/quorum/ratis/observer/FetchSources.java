@@ -89,7 +89,7 @@ final class FetchSources {
     private boolean learnVoters(QuorumView view) {
         List<String> before = voters;
         List<QuorumMember> others = view.members().stream()
-                .filter(member -> member.isVoter() && !member.peer().equals(self))
+                .filter(member -> !member.peer().equals(self))
                 .toList();
         others.forEach(voter -> network.addAddress(voter.peer(), voter.address()));
         voters = others.stream().map(QuorumMember::peer).toList();

@@ -80,7 +80,7 @@ record ObserverFetchResponse(QuorumView view, boolean needsRaft, Content content
         for (QuorumMember member : view.members()) {
             out.writeUTF(member.peer());
             out.writeUTF(member.address());
-            out.writeBoolean(member.isVoter());
+            out.writeBoolean(true);
         }
     }
 
@@ -112,10 +112,11 @@ record ObserverFetchResponse(QuorumView view, boolean needsRaft, Content content
         boolean changing = in.readBoolean();
         List<QuorumMember> members = new ArrayList<>();
         for (int count = in.readInt(); count > 0; count--) {
-            members.add(new QuorumMember(
-                    in.readUTF(),
-                    in.readUTF(),
-                    in.readBoolean() ? QuorumMember.Role.VOTER : QuorumMember.Role.LISTENER));
+            QuorumMember member = new QuorumMember(in.readUTF(), in.readUTF());
+            boolean votes = in.readBoolean();
+            if (votes) {
+                members.add(member);
+            }
         }
         return new QuorumView(leader, term, members, changing);
     }

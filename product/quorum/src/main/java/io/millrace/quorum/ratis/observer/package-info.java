@@ -1,5 +1,5 @@
 /**
- * Observers: from feature level 7 on, brokers that do not vote are outside the Raft group, and fetch its committed entries.
+ * Observers: brokers that do not vote are outside the Raft group, and fetch its committed entries.
  *
  * <pre>
  * observer  {@link io.millrace.quorum.ratis.observer.MetadataObserver} -> ObserverFetch ==> {@link io.millrace.quorum.ratis.observer.MetadataFeed}  voter

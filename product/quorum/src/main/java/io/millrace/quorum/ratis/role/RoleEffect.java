@@ -5,8 +5,7 @@ public sealed interface RoleEffect {
     /** Asks for {@link RoleEvent.ChangeBegun}, on a thread that may block. */
     record BeginChange() implements RoleEffect {}
 
-    /** @param mayListen false if this broker is known to be no listener, whatever old entries of its log say */
-    record StartRatis(boolean mayListen) implements RoleEffect {}
+    record StartRatis() implements RoleEffect {}
 
     /** Has no effect if Ratis is stopped. */
     record StopRatis() implements RoleEffect {}

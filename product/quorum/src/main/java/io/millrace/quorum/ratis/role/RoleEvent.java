@@ -22,15 +22,15 @@ public sealed interface RoleEvent {
 
     record ChangeEnded() implements RoleEvent {}
 
-    /** A leader has sent entries or a snapshot, while Ratis does not run or has to start again. Changes no state. */
-    record LeaderCalled(RoleStatus status) implements RoleEvent {}
+    /** A leader has sent entries or a snapshot, while Ratis does not run. Changes no state. */
+    record LeaderCalled() implements RoleEvent {}
 
     /**
      * The same for the request of a vote.
      *
      * @param observesLeader whether the observer knows a leader
      */
-    record CandidateCalled(RoleStatus status, boolean observesLeader) implements RoleEvent {}
+    record CandidateCalled(boolean observesLeader) implements RoleEvent {}
 
     /** A leader has announced itself, which it does only to brokers that are no voters. */
     record LeaderAnnounced(RoleStatus status) implements RoleEvent {}

@@ -79,10 +79,10 @@ public final class RoleStateMachine {
             case ChangeBegun(RoleStatus status) -> change(status);
             case ChangeEnded _ -> isChanging = false;
             case Loaded loaded -> loaded(loaded);
-            case LeaderCalled(RoleStatus status) -> called(status);
-            case CandidateCalled(RoleStatus status, boolean observesLeader) -> {
+            case LeaderCalled _ -> called();
+            case CandidateCalled(boolean observesLeader) -> {
                 if (!observesLeader) {
-                    called(status);
+                    called();
                 }
             }
             case LeaderAnnounced(RoleStatus status) -> announced(status);
@@ -114,14 +114,13 @@ public final class RoleStateMachine {
     private void loaded(Loaded files) {
         stoppedPosition = files.leftAt().orElse(PeerPosition.NONE);
         if (files.hasRatisFiles() && (files.leftAt().isEmpty() || files.observerIndex() < 0)) {
-            effects.add(new StartRatis(true));
+            effects.add(new StartRatis());
         }
     }
 
-    private void called(RoleStatus status) {
+    private void called() {
         if (!isClosed) {
-            effects.add(new StopRatis());
-            effects.add(new StartRatis(!status.hasObservers()));
+            effects.add(new StartRatis());
         }
     }
 
@@ -165,7 +164,7 @@ public final class RoleStateMachine {
         Optional<Ratis.Running> voter = status.ratis() instanceof Ratis.Running running && running.isVoter()
                 ? Optional.of(running)
                 : Optional.empty();
-        if (!observer.isRunning() && (isAnnounced || (status.hasObservers() && voter.isEmpty()))) {
+        if (!observer.isRunning() && (isAnnounced || voter.isEmpty())) {
             return List.of(new StartObserver());
         }
         if (isOutsideGroup(observer)) {
@@ -191,7 +190,7 @@ public final class RoleStateMachine {
         if (hasCaughtUp && observer.index() >= 0) {
             return List.of(new DeleteObserverLog());
         }
-        if (isShuttingDown || !status.hasObservers()) {
+        if (isShuttingDown) {
             return List.of();
         }
         if (voter.hasOutdatedTimeouts()) {

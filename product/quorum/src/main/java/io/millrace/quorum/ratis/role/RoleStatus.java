@@ -3,12 +3,8 @@ package io.millrace.quorum.ratis.role;
 import io.millrace.quorum.ratis.state.QuorumView;
 import java.util.OptionalLong;
 
-/**
- * The state of Ratis and of the observer on this broker, as read for one event.
- *
- * @param hasObservers whether the feature level has observers. Otherwise brokers that do not vote are listeners in the Raft group
- */
-public record RoleStatus(Ratis ratis, Observer observer, QuorumView view, boolean hasObservers) {
+/** The state of Ratis and of the observer on this broker, as read for one event. */
+public record RoleStatus(Ratis ratis, Observer observer, QuorumView view) {
     /** The Ratis server. */
     public sealed interface Ratis {
         record Stopped() implements Ratis {}

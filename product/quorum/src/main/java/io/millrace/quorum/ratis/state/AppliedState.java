@@ -1,7 +1,6 @@
 package io.millrace.quorum.ratis.state;
 
 import io.millrace.metadata.ClusterImage;
-import io.millrace.metadata.FeatureLevel;
 import io.millrace.quorum.ratis.peer.PeerPosition;
 
 /**
@@ -20,10 +19,5 @@ public record AppliedState(QuorumLogState state, long term, long index) {
 
     public PeerPosition position() {
         return new PeerPosition(term, index);
-    }
-
-    /** Whether brokers that do not vote are observers outside the Raft group. Otherwise they are listeners in it. */
-    public boolean hasObservers() {
-        return image().featureLevel() >= FeatureLevel.SELF_REPAIR;
     }
 }

@@ -6,18 +6,12 @@ import java.util.TreeMap;
 import org.apache.kafka.common.Uuid;
 
 /**
- * A member of the Raft group.
+ * A voter of the metadata quorum, which is a member of the Raft group.
  *
  * @param peer see {@link #peerId}
  * @param address HOST:PORT
  */
-public record QuorumMember(String peer, String address, Role role) {
-    /** Voters elect the leader and acknowledge entries. Listeners only receive the log, and exist only below feature level 7. */
-    public enum Role {
-        VOTER,
-        LISTENER
-    }
-
+public record QuorumMember(String peer, String address) {
     /**
      * Id of a broker among its peers. It contains the id of the data directory, because a broker with a new directory does not have the entries
      * that it confirmed before.
@@ -33,13 +27,5 @@ public record QuorumMember(String peer, String address, Role role) {
                 .values()
                 .forEach(broker -> addresses.put(peerId(broker.id(), broker.directory()), broker.address()));
         return addresses;
-    }
-
-    public boolean isVoter() {
-        return role == Role.VOTER;
-    }
-
-    public QuorumMember withRole(Role newRole) {
-        return new QuorumMember(peer, address, newRole);
     }
 }

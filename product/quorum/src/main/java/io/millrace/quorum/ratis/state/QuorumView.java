@@ -7,7 +7,7 @@ import java.util.Optional;
  * The Raft group as one broker knows it.
  *
  * @param leader peer id; empty if the broker has no contact with a leader
- * @param members voters first
+ * @param members the voters
  * @param changing whether the members are the result of a change that is not complete, or the leader is bringing a new one up to date
  */
 public record QuorumView(Optional<String> leader, long term, List<QuorumMember> members, boolean changing) {
@@ -24,7 +24,7 @@ public record QuorumView(Optional<String> leader, long term, List<QuorumMember> 
 
     public boolean hasVoter(String peer) {
         return members.stream()
-                .anyMatch(member -> member.isVoter() && member.peer().equals(peer));
+                .anyMatch(member -> member.peer().equals(peer));
     }
 
     public QuorumView withoutLeader() {

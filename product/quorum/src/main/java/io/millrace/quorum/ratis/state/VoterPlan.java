@@ -96,8 +96,7 @@ public final class VoterPlan {
     }
 
     private Optional<List<QuorumMember>> next() {
-        return removeListeners()
-                .or(this::addVoter)
+        return addVoter()
                 .or(this::removeVoter)
                 .or(this::spreadOverRacks)
                 .or(this::removeSurplusVoter);
@@ -123,13 +122,6 @@ public final class VoterPlan {
     private Optional<Candidate> inMostCrowdedRack(List<Candidate> voters) {
         return voters.stream()
                 .max(Comparator.comparingLong(this::votersInSameRack).thenComparing(Candidate::peer));
-    }
-
-    /** A group has listeners from the time before its feature level was raised. */
-    private Optional<List<QuorumMember>> removeListeners() {
-        List<QuorumMember> voters =
-                members.stream().filter(QuorumMember::isVoter).toList();
-        return voters.size() < members.size() ? Optional.of(voters) : Optional.empty();
     }
 
     private Optional<List<QuorumMember>> addVoter() {
@@ -176,7 +168,7 @@ public final class VoterPlan {
 
     private List<QuorumMember> with(Candidate added) {
         List<QuorumMember> more = new ArrayList<>(members);
-        more.add(new QuorumMember(added.peer(), added.address(), QuorumMember.Role.VOTER));
+        more.add(new QuorumMember(added.peer(), added.address()));
         return List.copyOf(more);
     }
 

@@ -16,7 +16,7 @@ class ControllerAbsenceTest {
             Optional.of("a"),
             2,
             Stream.of("a", "b", "c")
-                    .map(peer -> new QuorumMember(peer, peer + ":1", QuorumMember.Role.VOTER))
+                    .map(peer -> new QuorumMember(peer, peer + ":1"))
                     .toList(),
             false);
 

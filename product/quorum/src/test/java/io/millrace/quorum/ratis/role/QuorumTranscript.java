@@ -52,7 +52,6 @@ final class QuorumTranscript {
     private Optional<String> leader = Optional.empty();
     private long term;
     private long index = -1;
-    private boolean hasObservers = true;
 
     /** What each broker has confirmed to a leader. */
     private final Map<String, PeerPosition> confirmed = new HashMap<>();
@@ -87,10 +86,7 @@ final class QuorumTranscript {
         output.clear();
         nowNanos++;
         switch (line.command()) {
-            case "group" -> {
-                voters = line.words("voters", voters);
-                hasObservers = line.flag("observers", hasObservers);
-            }
+            case "group" -> voters = line.words("voters", voters);
             case "elect" -> {
                 leader = Optional.of(line.argument());
                 term++;
@@ -155,7 +151,7 @@ final class QuorumTranscript {
                 }
                 case "change" -> change();
                 case "append" -> replicate(line.number("index", index));
-                case "vote" -> step(new CandidateCalled(status(), observesLeader));
+                case "vote" -> step(new CandidateCalled(observesLeader));
                 case "announce" -> step(new LeaderAnnounced(status()));
                 case "fetch" -> fetch(line);
                 case "lose-leader" -> {
@@ -184,7 +180,7 @@ final class QuorumTranscript {
         /** The leader sends its entries up to an index. */
         void replicate(long lastIndex) {
             if (server == Server.STOPPED) {
-                step(new LeaderCalled(status()));
+                step(new LeaderCalled());
             }
             if (server == Server.RUNNING) {
                 var position = new PeerPosition(term, lastIndex);
@@ -235,7 +231,7 @@ final class QuorumTranscript {
 
         private QuorumView view() {
             List<QuorumMember> members = disk.voters.stream()
-                    .map(voter -> new QuorumMember(voter, "", QuorumMember.Role.VOTER))
+                    .map(voter -> new QuorumMember(voter, ""))
                     .toList();
             return new QuorumView(knownLeader, disk.ratis.term(), members, false);
         }
@@ -249,7 +245,7 @@ final class QuorumTranscript {
                 case ENDED -> new Ratis.Ended(isVoter, isMember);
             };
             var observer = new RoleStatus.Observer(isObserving, disk.observerIndex, outsideGroupAtNanos);
-            return new RoleStatus(ratis, observer, view(), hasObservers);
+            return new RoleStatus(ratis, observer, view());
         }
 
         private void step(RoleEvent event) {
@@ -273,8 +269,8 @@ final class QuorumTranscript {
                         }
                     }
                 }
-                case StartRatis(boolean mayListen) -> {
-                    say("start Ratis" + (mayListen ? "" : ", not as a listener"));
+                case StartRatis _ -> {
+                    say("start Ratis");
                     disk = disk.withLeftAt(Optional.empty());
                     server = Server.RUNNING;
                     step(new RatisLogRead(disk.confirmed));

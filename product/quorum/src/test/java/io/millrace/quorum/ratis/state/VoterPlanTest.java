@@ -3,7 +3,6 @@ package io.millrace.quorum.ratis.state;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.millrace.metadata.TestSeed;
-import io.millrace.quorum.ratis.state.QuorumMember.Role;
 import io.millrace.quorum.ratis.state.VoterPlan.Availability;
 import io.millrace.quorum.ratis.state.VoterPlan.Candidate;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class VoterPlanTest {
-    private static final List<QuorumMember> SINGLE = List.of(new QuorumMember("1", "host-1", Role.VOTER));
+    private static final List<QuorumMember> SINGLE = List.of(new QuorumMember("1", "host-1"));
 
     private static Candidate candidate(int id, String rack, boolean isReachable) {
         return candidate(id, rack, isReachable ? Availability.REACHABLE : Availability.LOST);
@@ -49,7 +48,6 @@ class VoterPlanTest {
 
     private static Set<String> voters(List<QuorumMember> members) {
         return members.stream()
-                .filter(QuorumMember::isVoter)
                 .map(QuorumMember::peer)
                 .collect(Collectors.toSet());
     }
@@ -60,18 +58,7 @@ class VoterPlanTest {
         for (int brokers = 1; brokers <= expected.length; brokers++) {
             List<QuorumMember> members = planned(SINGLE, brokersUpTo(brokers));
             assertThat(voters(members)).as("voters of %d", brokers).hasSize(expected[brokers - 1]);
-            assertThat(members).allMatch(QuorumMember::isVoter);
         }
-    }
-
-    @Test
-    void removesAllListenersBeforeItAddsAVoter() {
-        List<QuorumMember> members = List.of(
-                SINGLE.getFirst(),
-                new QuorumMember("2", "host-2", Role.LISTENER),
-                new QuorumMember("3", "host-3", Role.LISTENER));
-
-        assertThat(VoterPlan.next(members, brokersUpTo(3))).contains(SINGLE);
     }
 
     @Test

@@ -65,6 +65,10 @@ final class FilterOperators {
 
     private FilterOperators() {}
 
+    static boolean isBinary(String function) {
+        return COMPARISONS.contains(function) || ARITHMETIC.contains(function);
+    }
+
     /** Returns all nodes as they are now, so that the caller can add others while it visits them. */
     static List<CelMutableExpr> nodes(CelMutableAst tree) {
         return CelNavigableMutableAst.fromAst(tree)

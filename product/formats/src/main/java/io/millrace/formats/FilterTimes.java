@@ -68,6 +68,10 @@ final class FilterTimes {
         return checked.getType(node.id()).filter(type::equals).isPresent();
     }
 
+    static boolean isTime(String text) {
+        return time(text) instanceof Instant;
+    }
+
     /** Returns null unless the text is a time with a zone. */
     static @Nullable Instant withZone(String text) {
         return WITH_ZONE.matcher(text).matches() && time(text) instanceof Instant time ? time : null;

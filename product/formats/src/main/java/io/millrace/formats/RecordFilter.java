@@ -88,7 +88,9 @@ public final class RecordFilter {
     /** @throws IllegalArgumentException if the expression is invalid. The message is meant for the user */
     public static RecordFilter compile(String expression, RecordDecoding decoding) {
         try {
-            CelAbstractSyntaxTree tree = CEL.compile(expression, "filter").getAst();
+            CelAbstractSyntaxTree tree = CEL.check(FilterLiterals.loosen(
+                            CEL.parse(expression, "filter").getAst()))
+                    .getAst();
             CelNavigableAst.fromAst(tree)
                     .getRoot()
                     .allNodes()
@@ -103,7 +105,7 @@ public final class RecordFilter {
         } catch (CelValidationException | CelEvaluationException | PatternSyntaxException e) {
             throw new IllegalArgumentException(
                     "Invalid filter: " + String.valueOf(e.getMessage()).replace("ERROR: filter:", "")
-                            + "\nUse key, value, headers, time, partition and offset, for example: value.id == 17",
+                            + "\nUse key, value, headers, time, partition and offset, for example: value.id == 17 && time > \"2026-01-31T12:00:00Z\"",
                     e);
         }
     }

@@ -70,6 +70,9 @@ class RecordFilterTest {
         timestamp(value.a / 1000) == timestamp('2026-01-01T00:00:00Z'); {"a":1767225600123}; true
         value.a[size(value.a) / 2] == 'y'; {"a":["x","y","z"]}; true
         value.a * 2 > 18; {"a":9.5}; true
+        value.a * 2 == 19.0 && value.a * 2.0 == 19 && value.a * 2 * 0.5 == 9.5; {"a":9.5}; true
+        time > '1970-01-01' && time == '1970-01-02' && '1970-01-02T02:00:00+01:00' > time; {}; true
+        time >= '2026-01-01'; {}; false
         value.a + value.b == 0.3; {"a":0.1,"b":0.2}; true
         value.a + value.b == 'xy'; {"a":"x","b":"y"}; true
         value.a == 0.1; {"a":0.10000000000000000001}; false

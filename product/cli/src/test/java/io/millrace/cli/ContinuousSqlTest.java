@@ -253,6 +253,25 @@ class ContinuousSqlTest {
     }
 
     @Test
+    void refusesNewQueryWithFieldThatNoStoredRecordHas() {
+        commands.run("topic create calls");
+        String check = "sql --into failed-calls -g failed-calls --check";
+        String sql = "FROM calls WHERE value.error IS NOT NULL";
+        commands.run(ExitCode.DONE, check, sql);
+
+        send("calls", 0, firstMs, "{\"n\":1}");
+        assertThat(commands.run(ExitCode.USAGE, "sql --into failed-calls -g failed-calls", sql))
+                .contains("value.error", "(value->>'$.error')");
+        commands.run(ExitCode.DONE, check, "FROM calls WHERE (value->>'$.error') IS NOT NULL");
+
+        send("calls", 0, firstMs, "{\"error\":1}");
+        for (int i = 0; i < 150; i++) {
+            send("calls", 0, firstMs, "{\"n\":1}");
+        }
+        commands.run(ExitCode.DONE, check, sql);
+    }
+
+    @Test
     void copiesRecordsThatHaveExpiredInTheInputToo() {
         commands.run("topic create aged");
         send("aged", 0, firstMs - Duration.ofDays(10).toMillis(), "expired");

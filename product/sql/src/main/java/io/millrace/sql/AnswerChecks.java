@@ -3,6 +3,7 @@ package io.millrace.sql;
 import com.google.common.base.Suppliers;
 import io.millrace.sql.ImplicitConversions.ConvertedText;
 import io.millrace.sql.syntax.Comparisons;
+import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.Signatures;
 import io.millrace.sql.text.ComparedField;
 import io.millrace.sql.text.TextComparisons;
@@ -17,10 +18,19 @@ final class AnswerChecks {
 
     private final Query query;
     private final List<TopicTable> tables;
+    private final Supplier<FieldRoles> roles;
+    private final Set<String> names;
     private final ImplicitConversions conversions;
     private final Supplier<Comparisons> comparisons;
 
-    AnswerChecks(Engine engine, Query query, List<TopicTable> tables, Supplier<Signatures> signatures) {
+    AnswerChecks(
+            Engine engine,
+            Query query,
+            List<TopicTable> tables,
+            Supplier<Signatures> signatures,
+            Supplier<FieldRoles> roles) {
+        this.roles = roles;
+        this.names = Query.columnNames(query.tree());
         this.query = query;
         this.tables = tables;
         this.conversions = new ImplicitConversions(engine, query);
@@ -62,6 +72,9 @@ final class AnswerChecks {
         AmbiguousSortKeys.problems(query, tables).findFirst().ifPresent(problem -> {
             throw QueryException.invalid(problem);
         });
+        tables.forEach(table -> table.findMisreadFields(roles, names, problem -> {
+            throw wrongForValues(problem);
+        }));
         List<ComparedField> fields = comparedFields();
         if (!query.tree().at("/from_table/show_type").asText().equals("DESCRIBE")
                 && fields.stream().anyMatch(TextComparisons::mayMislead)) {

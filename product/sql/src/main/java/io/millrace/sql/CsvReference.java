@@ -3,6 +3,7 @@ package io.millrace.sql;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -90,9 +91,9 @@ public record CsvReference(Query query, String view, List<String> patterns, Map<
         return argument.has("column_names") ? argument.at("/column_names/0") : FileTables.evaluate(engine, argument);
     }
 
-    /** Returns true if the query has a function that would round decimals, and no sum that needs them. */
-    public boolean prefersDoubles() {
-        return !query.hasSum()
+    /** Returns true if the query has a function that would round decimals, and no sum of this column. */
+    public boolean prefersDouble(String column) {
+        return !query.summedFields().test(column)
                 && query.tree().findValuesAsText("function_name").stream()
                         .anyMatch(ImplicitConversions.INTERPOLATING.asMatchPredicate());
     }
@@ -103,6 +104,20 @@ public record CsvReference(Query query, String view, List<String> patterns, Map<
                 .flatMap(field -> query.tree().findValues(field).stream())
                 .flatMap(JsonNode::valueStream)
                 .anyMatch(name -> name.asText().equalsIgnoreCase(column));
+    }
+
+    /** Returns false if the result cannot depend on the cells of this column. */
+    public boolean mayRead(String column) {
+        return mayUse(column)
+                || query.expandsFields()
+                || UNNAMED_USE.matcher(query.text()).find()
+                || SyntaxNodes.tableNames(query.tree()).stream().anyMatch(this::namesAlone);
+    }
+
+    /** The name of a table alone stands for its whole row. */
+    private boolean namesAlone(String table) {
+        return query.tree().findValues("column_names").stream()
+                .anyMatch(path -> path.path(path.size() - 1).asText().equalsIgnoreCase(table));
     }
 
     /** Returns false if the query at most passes the column on, through a star. */

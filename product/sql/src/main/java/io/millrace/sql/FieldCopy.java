@@ -9,6 +9,7 @@ import io.millrace.formats.schema.UnpairedSurrogates;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.util.StringJoiner;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** Copies the fields that a query uses from one JSON value, and compares them with their {@link Shape}. A null shape stands for a part that needs no type. */
@@ -18,6 +19,8 @@ final class FieldCopy {
 
     /** A fraction with more digits was not printed from a DOUBLE. */
     private static final int DOUBLE_DIGITS = 17;
+
+    private static final Pattern OBJECT_IN_TEXT = Pattern.compile("[\\s\\[]*\\{\\s*\"");
 
     private final JsonParser json;
     private final @Nullable String place;
@@ -51,7 +54,7 @@ final class FieldCopy {
                         "The query reads fields of " + shape.path() + ", which is not an object here");
             }
             observe(shape, Traits.WITHOUT_FIELDS, 0, 0);
-            json.skipChildren();
+            skipWithoutFields(shape);
             token = JsonToken.VALUE_NULL;
         }
         switch (token) {
@@ -70,6 +73,22 @@ final class FieldCopy {
                 observe(shape, token.isBoolean() ? Traits.BOOLEAN : 0, 0, 0);
                 copy.append(token.asString());
             }
+        }
+    }
+
+    /** A number or a word has no fields, so they are NULL. Objects within a list or a text have some, which NULL would hide. */
+    private void skipWithoutFields(Shape shape) throws IOException, SchemaMismatchException {
+        boolean hasObjects = json.hasToken(JsonToken.VALUE_STRING)
+                && OBJECT_IN_TEXT.matcher(json.getText()).lookingAt();
+        if (json.isExpectedStartArrayToken()) {
+            while (json.nextToken() != JsonToken.END_ARRAY) {
+                hasObjects |= json.isExpectedStartObjectToken();
+                json.skipChildren();
+            }
+        }
+        if (hasObjects) {
+            throw new SchemaMismatchException("The query reads fields of " + shape.path()
+                    + ", which is a list of objects or JSON in a string here. Read it with ->>");
         }
     }
 

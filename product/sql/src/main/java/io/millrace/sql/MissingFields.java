@@ -1,18 +1,29 @@
 package io.millrace.sql;
 
+import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.registry.RecordPart;
+import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.syntax.SqlText;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Refuses a query that reads a field which no record has. It is usually misspelled, and would be NULL in every row. */
-final class MissingFields {
+public final class MissingFields {
     private static final long FIRST_RECORDS = (long) TopicScan.CHUNK_ROWS * TopicTable.GROWTH;
+
+    /** The records of each partition that are searched outside the range of a query. */
+    public static final int NEWEST_RECORDS = 50_000;
+
+    private static final int FEW_RECORDS = 100;
 
     private final Query query;
     private final List<TopicTable> tables;
@@ -22,6 +33,31 @@ final class MissingFields {
     MissingFields(Query query, List<TopicTable> tables) {
         this.query = query;
         this.tables = tables;
+    }
+
+    /**
+     * Checks the fields of a query that has not read any record yet. A topic without records passes.
+     *
+     * @param newest gives so many of the newest records of each partition
+     */
+    public static void requireInNewest(TableUse use, RecordDecoding decoding, IntFunction<RecordSource> newest) {
+        List<PartReader> readers = Stream.of(RecordPart.values())
+                .filter(part -> use.uses(part.label()))
+                .map(part -> new PartReader(part, decoding, use))
+                .toList();
+        Optional<String> missing = Optional.empty();
+        for (int records : List.of(FEW_RECORDS, NEWEST_RECORDS)) {
+            try (var scan = new TopicScan(newest.apply(records), readers, true)) {
+                scan.inferUpTo(Long.MAX_VALUE);
+            }
+            missing = readers.stream()
+                    .flatMap(reader -> reader.missingFields(FieldRoles.NONE).stream())
+                    .findFirst();
+            if (missing.isEmpty()) {
+                return;
+            }
+        }
+        throw refusal(use.topic(), missing.orElseThrow());
     }
 
     void alsoLookIn(Function<TableUse, RecordSource> sources) {

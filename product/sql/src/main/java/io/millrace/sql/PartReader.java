@@ -19,6 +19,7 @@ import io.millrace.formats.schema.JsonProblems;
 import io.millrace.formats.schema.NamedBranch;
 import io.millrace.formats.schema.ParsedSchema;
 import io.millrace.formats.schema.SchemaMismatchException;
+import io.millrace.formats.schema.SchemaType;
 import io.millrace.sql.syntax.FieldRoles;
 import io.millrace.sql.text.ComparedField;
 import java.io.ByteArrayOutputStream;
@@ -31,8 +32,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
 
@@ -113,6 +117,10 @@ final class PartReader {
         return paths;
     }
 
+    synchronized void findMisreadFields(Supplier<FieldRoles> roles, Set<String> names, Consumer<String> problems) {
+        shape.findMisreadFields(roles, names, withTopic(problems));
+    }
+
     /** Describes what the query's use of the fields has changed in their types. */
     synchronized void warnOfUses(Shape.Typing typing, Consumer<String> warnings) {
         shape.type(typing, withTopic(warnings));
@@ -178,7 +186,7 @@ final class PartReader {
         if (isGuess || decoded.content() instanceof byte[]) {
             return binary(decoded.content() instanceof byte[] content ? content : bytes, record);
         }
-        SeenSchemas.Version version = version(decoded);
+        SeenSchemas.Version version = version(decoded, record.topic());
         var text = new ByteArrayOutputStream();
         try (var json = JSON.createGenerator(text)) {
             if (decoded.format().startsWith(DecodedBytes.JSON)) {
@@ -216,16 +224,37 @@ final class PartReader {
         };
     }
 
-    private SeenSchemas.Version version(DecodedBytes decoded)
+    private SeenSchemas.Version version(DecodedBytes decoded, String source)
             throws IOException, InvalidSchemaException, SchemaMismatchException {
         SchemaCache schemas = decoding.schemas();
         SchemaId id = decoded.schemaId();
         ParsedSchema schema = schemas == null || id == null || chosen != Decoding.AUTO
                 ? null
                 : schemas.find(id).orElse(null);
-        return schema == null || id == null || !infersTypes
-                ? SeenSchemas.Version.NONE
-                : seen.add(id, schema, decoded.message());
+        if (schemas == null || schema == null || id == null) {
+            return SeenSchemas.Version.NONE;
+        }
+        if (schema.type() != SchemaType.JSON && !seen.has(id, decoded.message())) {
+            addLatestVersion(schemas, source, schema.recordName(schema.messageIndexes(decoded.message())));
+        }
+        return seen.add(id, schema, decoded.message());
+    }
+
+    /** The records may all be older than a field. The three subjects are those of the usual naming strategies. */
+    private void addLatestVersion(SchemaCache schemas, String source, Optional<String> recordName)
+            throws IOException, InvalidSchemaException {
+        if (recordName.isEmpty()) {
+            return;
+        }
+        String name = recordName.get();
+        for (String subject : List.of(source + '-' + part.label(), source + '-' + name, name)) {
+            Optional<SchemaId> id = schemas.latestId(subject);
+            Optional<ParsedSchema> latest = id.isEmpty() ? Optional.empty() : schemas.find(id.get());
+            if (id.isPresent() && latest.isPresent()) {
+                seen.addIfDeclared(id.get(), latest.get(), name);
+                return;
+            }
+        }
     }
 
     /** Widens the type only after the whole value has been parsed, so that a skipped record does not change it. */

@@ -8,8 +8,11 @@ import io.millrace.sql.syntax.SqlText;
 import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * One SELECT statement, as DuckDB has parsed it.
@@ -97,9 +100,33 @@ public record Query(String text, JsonNode tree, List<TableUse> tables) {
                 || tree.findValuesAsText("function_name").contains("typeof");
     }
 
-    /** The query needs decimals, because a sum of DOUBLE has rounding errors. */
-    boolean hasSum() {
-        return tree.findValuesAsText("function_name").stream().anyMatch(name -> name.endsWith("sum"));
+    /** Returns the names of columns and fields within a part of a syntax tree, as they are written. */
+    static Set<String> columnNames(JsonNode node) {
+        return node.findValues("column_names").stream()
+                .flatMap(JsonNode::valueStream)
+                .map(JsonNode::asText)
+                .collect(Collectors.toSet());
+    }
+
+    /** Tests the name of a field that may reach a sum. Such a field needs decimals, because a sum of DOUBLE has rounding errors. */
+    Predicate<String> summedFields() {
+        List<JsonNode> sums = SyntaxNodes.descendants(tree)
+                .filter(node -> node.path("function_name").asText().endsWith("sum"))
+                .toList();
+        Set<String> summed = sums.stream()
+                .flatMap(sum -> columnNames(sum).stream())
+                .map(SyntaxNodes::lower)
+                .collect(Collectors.toSet());
+        boolean mayBeRenamed = tree.path("select_list")
+                        .valueStream()
+                        .filter(item -> !sums.contains(item))
+                        .anyMatch(item -> summed.contains(
+                                SyntaxNodes.lower(item.path("alias").asText())))
+                || tree.findValues("select_list").size() > 1
+                || tree.findValues("column_name_alias").stream().anyMatch(aliases -> !aliases.isEmpty())
+                || expandsFields()
+                || sums.stream().anyMatch(sum -> SyntaxNodes.descendants(sum).anyMatch(SyntaxNodes::isExtraction));
+        return name -> !sums.isEmpty() && (mayBeRenamed || summed.contains(SyntaxNodes.lower(name)));
     }
 
     boolean readsFiles() {

@@ -144,10 +144,11 @@ public final class RecordTypes {
 
     /** Returns a function that gives the whole value of a record as JSON, with its own names and digits. It gives null for an undecodable value. */
     public static Function<ConsumerRecord<byte[], byte[]>, @Nullable String> wholeValues(RecordDecoding decoding) {
-        var reader = new PartReader(RecordPart.VALUE, decoding, new TableUse("", false, Set.of()));
+        var whole = new TableUse("", false, Set.of());
         return entry -> {
             try {
-                return reader.read(entry);
+                // A reader of several records would give each the defaults of the schemas of the others.
+                return new PartReader(RecordPart.VALUE, decoding, whole).read(entry);
             } catch (SchemaMismatchException inFieldThatTheQueryDoesNotUse) {
                 return null;
             }
@@ -189,7 +190,7 @@ public final class RecordTypes {
             for (PartReader reader : fresh) {
                 types.append(reader.type(Shape.Typing.of("NULL", use.prefersDecimal())))
                         .append(';');
-                reader.warnings(WarningKind.UNEXPECTED_TYPE, warnings::add);
+                reader.warnings(WarningKind.TYPE_NOTE, warnings::add);
             }
             return new Typed(types.toString(), warnings.isEmpty() ? row : null);
         } catch (SchemaMismatchException reportedByTheQuery) {

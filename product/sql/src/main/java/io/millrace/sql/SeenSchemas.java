@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** The schemas of the keys or values that a query has read. Older records get the defaults of the newest schema of their type. Safe for any thread. */
+/** The schemas of the keys or values that a query has read, and the latest versions of their subjects. Older records get the defaults of the newest schema of their type. Safe for any thread. */
 final class SeenSchemas {
     private record Key(SchemaId id, @Nullable String message) {}
 
@@ -88,6 +88,19 @@ final class SeenSchemas {
         }
         Seen newest = newestByName.getOrDefault(seen.recordName(), seen);
         return new Version(seen.type(), newest.id().equals(id) ? DeclaredType.NONE : newest.type(), defaults);
+    }
+
+    boolean has(SchemaId id, @Nullable String message) {
+        return all.containsKey(new Key(id, message));
+    }
+
+    /** Adds a schema that no record may have. It can have dropped the Protobuf message. */
+    void addIfDeclared(SchemaId id, ParsedSchema schema, String recordName) {
+        try {
+            add(id, schema, schema.type() == SchemaType.PROTOBUF ? recordName : null);
+        } catch (SchemaMismatchException withoutThatMessage) {
+            // It has no defaults for these records.
+        }
     }
 
     private synchronized Seen register(Key key, Seen seen) {

@@ -18,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -404,6 +405,30 @@ final class Shape {
         return Traits.fitsOnlyText(traits, wholeDigits, scale)
                 ? Traits.describe(traits) + " whose digits no other type holds"
                 : "";
+    }
+
+    /**
+     * Finds the fields that the query would take for something else.
+     *
+     * @param names all names in the query, as it writes them
+     */
+    void findMisreadFields(Supplier<FieldRoles> roles, Set<String> names, Consumer<String> problems) {
+        if (isText()
+                && Traits.has(traits, Traits.LIST)
+                && !isElement()
+                && roles.get().has(name, Role.MAY_BE_LIST)) {
+            problems.accept(path() + " is text, because its lists have no common type with its other values. The query"
+                    + " would count or search letters instead of elements. Write TRY_CAST(" + path()
+                    + " AS JSON) with functions such as json_array_length, or " + path() + "::VARCHAR for the text.");
+        }
+        fields.forEach((original, field) -> {
+            if (!original.equals(field.name) && names.contains(original) && !names.contains(field.name)) {
+                problems.accept(
+                        path() + " has several spellings of '" + original + "', and the query would read another."
+                                + " That field is called " + SqlText.identifier(field.name) + '.');
+            }
+        });
+        children().forEach(child -> child.findMisreadFields(roles, names, problems));
     }
 
     /** Describes each type that the user may not expect. */

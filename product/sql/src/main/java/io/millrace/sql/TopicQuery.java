@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -46,7 +47,7 @@ public final class TopicQuery {
         tables = query.tables().stream()
                 .map(use -> new TopicTable(engine, use, decoding, skipsUndecodable, threads, query.tree()))
                 .toList();
-        checks = new AnswerChecks(engine, query, tables, signatures);
+        checks = new AnswerChecks(engine, query, tables, signatures, roles);
         missingFields = new MissingFields(query, tables);
     }
 
@@ -129,10 +130,11 @@ public final class TopicQuery {
         }
     }
 
-    /** DuckDB rounds or overflows in some expressions with decimals, and not with DOUBLE. A query with a sum keeps the decimals, and its failure. */
+    /** DuckDB rounds or overflows in some expressions with decimals, and not with DOUBLE. The fields of a sum keep their decimals. */
     private void avoidDecimals(QueryException failure) {
-        if (!query.hasSum() && !isOutdated() && failure.concernsDecimal()) {
-            tables.forEach(TopicTable::useDoubles);
+        if (!isOutdated() && failure.concernsDecimal()) {
+            Predicate<String> isSummed = query.summedFields();
+            tables.forEach(table -> table.useDoublesExcept(isSummed));
         }
     }
 
@@ -188,7 +190,7 @@ public final class TopicQuery {
         Set<String> warnings = new LinkedHashSet<>();
         for (WarningKind kind : kinds) {
             tables.forEach(table -> table.warnings(kind, warnings::add));
-            if (kind == WarningKind.UNEXPECTED_TYPE) {
+            if (kind == WarningKind.TYPE_NOTE) {
                 tables.forEach(table -> table.warnOfUses(warnings::add));
             }
         }

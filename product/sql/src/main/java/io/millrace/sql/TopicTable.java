@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -47,7 +49,7 @@ final class TopicTable {
     private volatile String view = "";
     private volatile FieldRoles roles = FieldRoles.NONE;
     private volatile boolean allowsText;
-    private volatile boolean usesDoubles;
+    private volatile Predicate<String> keepsDecimal = _ -> true;
 
     /** The types cover all records of the source. */
     private volatile boolean complete;
@@ -102,7 +104,7 @@ final class TopicTable {
         failure.set(null);
         complete = readers.isEmpty();
         adaptTo(FieldRoles.NONE, false);
-        usesDoubles = false;
+        keepsDecimal = _ -> true;
     }
 
     /** Lets the query's use of the fields decide what the records leave open, until the next start. */
@@ -111,13 +113,13 @@ final class TopicTable {
         this.allowsText = allowsText;
     }
 
-    /** Makes all fractions that a DOUBLE holds DOUBLE, until the next start. */
-    void useDoubles() {
-        usesDoubles = true;
+    /** Makes the fractions of the other fields DOUBLE if that holds them, until the next start. */
+    void useDoublesExcept(Predicate<String> fields) {
+        keepsDecimal = fields;
     }
 
     private Shape.Typing typing() {
-        Predicate<String> prefersDecimal = usesDoubles ? _ -> false : use.prefersDecimal();
+        Predicate<String> prefersDecimal = keepsDecimal.and(use.prefersDecimal());
         return complete
                 ? new Shape.Typing(UNTYPED, roles, allowsText, prefersDecimal)
                 : Shape.Typing.of("VARCHAR", prefersDecimal);
@@ -301,6 +303,10 @@ final class TopicTable {
     boolean namesField(String path) {
         return use.paths().stream()
                 .anyMatch(steps -> String.join(".", steps).replace(".[]", "[]").equals(path));
+    }
+
+    void findMisreadFields(Supplier<FieldRoles> uses, Set<String> names, Consumer<String> problems) {
+        readers.forEach(reader -> reader.findMisreadFields(uses, names, problems));
     }
 
     void warnOfUses(Consumer<String> warnings) {

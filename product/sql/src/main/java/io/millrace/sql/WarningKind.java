@@ -4,5 +4,7 @@ package io.millrace.sql;
 public enum WarningKind {
     SKIPPED_RECORDS,
     MISSING_FIELD,
-    UNEXPECTED_TYPE
+
+    /** Explains the type or the name of a column in a complete answer. A type that can make an answer wrong fails the query. */
+    TYPE_NOTE
 }

@@ -204,7 +204,11 @@ class AnswerChecksTest {
         expect("SELECT max(value) FROM log", "2026-01-01 10:00:01 ended");
         expectFailure("SELECT max(value.java) FROM t", "value.java::TIMESTAMPTZ");
         expectFailure("SELECT count(DISTINCT value.padded) FROM t", "value.padded::TIMESTAMPTZ");
+        expect("SELECT count(*) FROM t WHERE value.python <= '2026-01-01'", "0");
+        expect("SELECT count(*) FROM t WHERE value.java > '2026-01-01'", "2");
+        topics.values("t", "{'python':'2026-01-01T00:00:00+00:00'}");
         expectFailure("SELECT 1 FROM t WHERE value.python <= '2026-01-01'", "value.python::TIMESTAMPTZ");
+        expect("SELECT count(*) FROM t WHERE value.python > '2025-12-31'", "3");
     }
 
     @Test
@@ -327,14 +331,49 @@ class AnswerChecksTest {
                 "syntax = 'proto3'; message R { int32 n = 1; bool deleted = 2; optional string note = 3; double d = 4; repeated int32 l = 5; }");
         addFramed(1, "{'n':1}");
         addFramed(2, "{'n':2,'deleted':true,'d':0.5}");
-        expect("SELECT value.* FROM t WHERE NOT value.deleted", "1,false,,0.0,[]");
+        expect("SELECT value.* FROM t WHERE NOT value.deleted", "1,false,0.0,[],");
     }
 
-    /** Their ids start at 1. */
+    @Test
+    void givesDefaultsOfTheLatestVersionThatNoRecordHas() throws Exception {
+        String schema = "{'type':'record','name':'R','fields':[{'name':'n','type':'int'}%s]}";
+        useSchemas("AVRO", schema.formatted(""), schema.formatted(",{'name':'unit','type':'string','default':'EUR'}"));
+        addFramed(1, "{'n':1}");
+        expect("SELECT value.n FROM t WHERE value.unit = 'EUR'", "1");
+    }
+
+    @Test
+    void keepsDecimalsOfASumBesideTheMedianOfAnotherField() {
+        topics.values("t", "{'a':0.1,'b':9.5}", "{'a':0.2,'b':120.25}");
+        expect("SELECT sum(value.a) AS a, median(value.b) FROM t", "0.3,64.875");
+        expectFailure("SELECT sum(x), median(x) FROM (SELECT value.a AS x FROM t)", "median would round");
+    }
+
+    @Test
+    void refusesFieldsThatItWouldTakeForSomethingElse() {
+        topics.values(
+                "t",
+                "{'a':{'b':1},'c':{'b':1},'d':{'b':1},'tags':['x','y'],'id':1}",
+                "{'a':[{'b':2}],'c':'{\\'b\\':2}','d':[],'tags':'x','ID':2}");
+        expectFailure("SELECT sum(value.a.b) FROM t", "list of objects");
+        expectFailure("SELECT sum(value.c.b) FROM t", "JSON in a string");
+        expect("SELECT sum(value.d.b) FROM t", "1");
+        expectFailure("SELECT max(len(value.tags)) FROM t", "letters instead of elements");
+        expectFailure("SELECT value.tags[1] FROM t", "letters instead of elements");
+        expect("SELECT max(json_array_length(TRY_CAST(value.tags AS JSON))) FROM t", "2");
+        expect("SELECT min(len(value.tags::VARCHAR)) FROM t", "1");
+        expectFailure("SELECT sum(ID) FROM (SELECT value.* FROM t)", "ID_1");
+        expect("SELECT sum(id), sum(ID_1) FROM (SELECT value.* FROM t)", "1,2");
+    }
+
+    /** Their ids start at 1, and the second is the latest version. */
     private void useSchemas(String format, String... schemas) {
         var cache = new SchemaCache(new RegistryClient(request -> new RegistryResponse(
                 200,
                 JSON.createObjectNode()
+                        .put("subject", "t-value")
+                        .put("version", 2)
+                        .put("id", 2)
                         .put("schemaType", format)
                         .put("schema", schemas[request.target().endsWith("2") ? 1 : 0].replace('\'', '"'))
                         .toString())));

@@ -22,6 +22,7 @@ import java.time.LocalDate;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -51,16 +52,23 @@ class FormatComparisonTest {
             "SELECT item.sku, sum(item.n) FROM orders, unnest(value.items) u(item) GROUP BY ALL ORDER BY ALL",
             "SELECT a.value.coupon, count(*) FROM orders a JOIN orders b ON a.value.coupon = b.value.name GROUP BY ALL ORDER BY ALL");
 
+    /** @param schemas gives the schema for the path of a request */
+    private static SchemaCache withoutSubjects(String format, UnaryOperator<String> schemas) {
+        return new SchemaCache(new RegistryClient(request -> request.target().startsWith("/subjects/")
+                ? new RegistryResponse(404, "{\"error_code\":40401,\"message\":\"No such subject\"}")
+                : new RegistryResponse(
+                        200,
+                        JSON.createObjectNode()
+                                .put("schemaType", format)
+                                .put("schema", schemas.apply(request.target()))
+                                .toString())));
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"plain", "AVRO", "PROTOBUF", "JSON"})
     void givesTheSameResultsAsAFile(String format, @TempDir Path directory) throws Exception {
         boolean isPlain = format.equals("plain");
-        var schemas = new SchemaCache(new RegistryClient(request -> new RegistryResponse(
-                200,
-                JSON.createObjectNode()
-                        .put("schemaType", format)
-                        .put("schema", schema(format, request.target().endsWith("2")))
-                        .toString())));
+        var schemas = withoutSubjects(format, target -> schema(format, target.endsWith("2")));
         var random = new Random(SEED);
         List<String> lines = new ArrayList<>();
         try (var topics = new TestTopics();
@@ -170,8 +178,7 @@ class FormatComparisonTest {
                 {"type":"record","name":"R","fields":[{"name":"tags","type":{"type":"map","values":"float"}},{"name":"u","type":["int","long"]},
                  {"name":"nanos","type":{"type":"long","logicalType":"timestamp-nanos"}},{"name":"clock","type":{"type":"long","logicalType":"time-micros"}},
                  {"name":"wall","type":{"type":"long","logicalType":"local-timestamp-nanos"}}]}""";
-        var schemas = new SchemaCache(new RegistryClient(_ -> new RegistryResponse(
-                200, JSON.createObjectNode().put("schema", schema).toString())));
+        var schemas = withoutSubjects("AVRO", _ -> schema);
         try (var topics = new TestTopics()) {
             topics.decoding = new RecordDecoding(schemas, Decoding.AUTO, Decoding.AUTO);
             topics.add("t", 0, 0, null, encode(schemas, 1, JSON.readTree("""

@@ -126,7 +126,7 @@ final class QueryRun {
                 write(sources, options.output.file);
             }
         } finally {
-            topics.warnings(WarningKind.SKIPPED_RECORDS, WarningKind.UNEXPECTED_TYPE).stream()
+            topics.warnings(WarningKind.SKIPPED_RECORDS, WarningKind.TYPE_NOTE).stream()
                     .limit(WARNINGS_MAX)
                     .forEach(this::warn);
         }

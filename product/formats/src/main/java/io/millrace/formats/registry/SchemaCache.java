@@ -20,6 +20,8 @@ public final class SchemaCache {
     /** In characters of schema text. A parsed schema takes up to 18 times as many bytes, and each request of the console has a cache. */
     static final int WEIGHT_MAX = Math.clamp(Runtime.getRuntime().maxMemory() / 1024, 256 << 10, 4 << 20);
 
+    private static final int SUBJECTS_MAX = 1_000;
+
     static final int ENTRY_WEIGHT = 200;
     static final Duration RETRY_AFTER = Duration.ofSeconds(10);
 
@@ -41,12 +43,18 @@ public final class SchemaCache {
             .maximumWeight(WEIGHT_MAX)
             .<SchemaId, Entry>weigher((_, entry) -> entry.weight())
             .build();
+
+    private final Cache<String, Latest> latestIds =
+            CacheBuilder.newBuilder().maximumSize(SUBJECTS_MAX).build();
+
     /** The last failure that did not depend on the id. */
     private @Nullable Entry outage;
 
     /** Has a schema, a failure, or for an unknown id neither. */
     private record Entry(
             @Nullable ParsedSchema schema, @Nullable Exception failure, int weight, long createdNanos) {}
+
+    private record Latest(Optional<SchemaId> id) {}
 
     public SchemaCache(RegistryClient client) {
         this(client, System::nanoTime);
@@ -73,6 +81,28 @@ public final class SchemaCache {
             case InvalidSchemaException failure -> throw failure;
             case null, default -> Optional.ofNullable(entry.schema());
         };
+    }
+
+    /**
+     * Returns the id that the latest version of a subject had at the first call. Empty if the user can see no such subject.
+     *
+     * @throws IOException if the registry cannot be reached
+     */
+    public synchronized Optional<SchemaId> latestId(String subject) throws IOException {
+        Latest latest = latestIds.getIfPresent(subject);
+        if (latest == null) {
+            try {
+                int id = client.version(subject, RegistryClient.LATEST, false).id();
+                latest = new Latest(Optional.of(new SchemaId.Numeric(id)));
+            } catch (RegistryErrorException e) {
+                if (!concernsOneSchema(e)) {
+                    throw e;
+                }
+                latest = new Latest(Optional.empty());
+            }
+            latestIds.put(subject, latest);
+        }
+        return latest.id();
     }
 
     private boolean isExpired(Entry entry) {

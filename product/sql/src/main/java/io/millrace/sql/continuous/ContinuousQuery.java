@@ -2,6 +2,7 @@ package io.millrace.sql.continuous;
 
 import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
+import io.millrace.sql.MissingFields;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import java.io.UncheckedIOException;
@@ -39,6 +40,7 @@ public final class ContinuousQuery {
     private final Consumer<byte[], byte[]> consumer;
     private final Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from;
     private final Runnable refreshFiles;
+    private final Runnable requireFields;
     private final GroupStart start;
     private final OutputTopic.Rows rows;
     private final Notices notices;
@@ -67,6 +69,8 @@ public final class ContinuousQuery {
         this.from = from;
         this.refreshFiles = refreshFiles;
         this.start = new GroupStart(pipeline, clients, evaluation.notices());
+        this.requireFields = () ->
+                MissingFields.requireInNewest(query.tables().getFirst(), evaluation.decoding(), start::newestRecords);
         this.notices = evaluation.notices();
         this.permissions = new QueryPermissions(pipeline, clients);
         this.transactionalIdPrefix = Suppliers.memoize(permissions::transactionalIdPrefix);
@@ -92,8 +96,12 @@ public final class ContinuousQuery {
 
     /** @throws QueryException if the group belongs to another pipeline, may have lost its offsets, or if a permission is missing */
     public void check() {
-        requireFittingWindows(start.isFirst());
+        boolean isFirst = start.isFirst();
+        requireFittingWindows(isFirst);
         permissions.require();
+        if (isFirst) {
+            requireFields.run();
+        }
         OutputTopic.prepareLetters(clients, pipeline, true);
         OutputTopic.prepare(clients, pipeline, rows, notices, true);
     }
@@ -110,6 +118,9 @@ public final class ContinuousQuery {
     public void run(long fromMs) {
         boolean isFirst = start.isFirst();
         requireFittingWindows(isFirst);
+        if (isFirst) { // the newest records of a query that has run may lack a field that has become rare
+            requireFields.run();
+        }
         // The default topic is created for the first late record. Until then, a query that has run needs no permission
         // for it.
         if (isFirst || pipeline.deadLetters() != null) {

@@ -1,18 +1,10 @@
 package io.millrace.sql.continuous;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonFactoryBuilder;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
-import com.fasterxml.jackson.core.json.JsonReadFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.CharMatcher;
-import io.millrace.formats.schema.BoundedJsonFactory;
 import io.millrace.formats.schema.SchemaJson;
 import io.millrace.sql.QueryException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -29,8 +21,6 @@ import org.jspecify.annotations.Nullable;
  * pass over its records for good. A field counts as masked if the query replaces or excludes it.
  */
 final class FieldSpellings {
-    private static final JsonFactory JSON =
-            new BoundedJsonFactory(new JsonFactoryBuilder().enable(JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS));
     private static final CharMatcher SEPARATOR = CharMatcher.anyOf("_-. ");
     private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
 
@@ -95,6 +85,11 @@ final class FieldSpellings {
             forEachName(text, (name, _) -> names.add(name));
         }
         return names.stream();
+    }
+
+    /** Returns the masked names as {@link #letters}. */
+    Set<String> masks() {
+        return Set.copyOf(masks.keySet());
     }
 
     boolean hasMasks() {
@@ -193,27 +188,17 @@ final class FieldSpellings {
                 || (from.length() == 2 && to.contentEquals(new StringBuilder(from).reverse()));
     }
 
-    private static String letters(String name) {
+    /** Returns a name without its case and its separators. */
+    static String letters(String name) {
         return SEPARATOR.removeFrom(name).toLowerCase(Locale.ROOT);
     }
 
     /** Passes on each name with its depth. Text that is no JSON has none. */
     private static void forEachName(@Nullable String json, ObjIntConsumer<String> action) {
-        if (json == null
-                || !(json.stripLeading().startsWith("{") || json.stripLeading().startsWith("["))) {
-            return;
-        }
-        try (JsonParser parser = JSON.createParser(json)) {
-            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token == JsonToken.FIELD_NAME) {
-                    action.accept(
-                            parser.currentName(), parser.getParsingContext().getNestingDepth());
-                }
+        JsonLeaf.forEachToken(json, parser -> {
+            if (parser.hasToken(JsonToken.FIELD_NAME)) {
+                action.accept(parser.currentName(), parser.getParsingContext().getNestingDepth());
             }
-        } catch (JsonProcessingException plainText) {
-            // Its names up to here have been examined.
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        });
     }
 }

@@ -43,6 +43,15 @@ record GroupStart(Pipeline pipeline, ContinuousClients clients, Notices notices)
         return isNew;
     }
 
+    /** Returns the newest committed records of each partition of the input. */
+    RecordSource newestRecords(int count) {
+        List<TopicPartition> input = partitions(pipeline.input());
+        Map<TopicPartition, Long> firsts = new HashMap<>(clients.consumer().beginningOffsets(input));
+        Map<TopicPartition, Long> ends = clients.consumer().endOffsets(input);
+        ends.forEach((partition, end) -> firsts.merge(partition, end - count, Math::max));
+        return new FetchedRanges(firsts, ends, TimeRange.ALL, clients::reader, LOOK_BACK_TIMEOUT, () -> {});
+    }
+
     /** Commits the start of all partitions. The coordinator refuses that once a process has joined, which has then committed its own. */
     void commitFirst(Function<Collection<TopicPartition>, Map<TopicPartition, Long>> from, long fromMs) {
         long firstMs = pipeline.windows() == null ? fromMs : pipeline.windows().firstStartMs();

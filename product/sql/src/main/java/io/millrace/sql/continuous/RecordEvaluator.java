@@ -1,6 +1,8 @@
 package io.millrace.sql.continuous;
 
 import com.google.common.base.Verify;
+import com.google.common.collect.Multimaps;
+import io.millrace.formats.HeaderNames;
 import io.millrace.formats.registry.RecordPart;
 import io.millrace.sql.DecodedRecord;
 import io.millrace.sql.Query;
@@ -15,6 +17,7 @@ import io.millrace.sql.WarningKind;
 import io.millrace.sql.edit.Origin;
 import io.millrace.sql.edit.UnchangedFields;
 import io.millrace.sql.syntax.SqlText;
+import io.millrace.sql.syntax.SyntaxNodes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +30,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +84,11 @@ final class RecordEvaluator {
     private final Map<String, Select> statementsByTypes = new HashMap<>();
     private final Function<ConsumerRecord<byte[], byte[]>, @Nullable String> wholeValues;
     private final FieldSpellings spellings;
+    private final MaskedValues masked;
+
+    /** The parts that the query copies through a star. */
+    private final Set<String> unnamedParts;
+
     private boolean hasCheckedFields;
     private boolean keepsTombstones;
 
@@ -90,6 +99,15 @@ final class RecordEvaluator {
         this.table = planned.tables().getFirst();
         this.query = evaluation.prepare(planned);
         this.spellings = new FieldSpellings(planned.tree(), table.paths());
+        this.masked = new MaskedValues(
+                spellings.masks(), Stream.concat(table.paths().stream(), plan.impliedFields().stream()));
+        boolean hasStar = original.tree()
+                .path("select_list")
+                .valueStream()
+                .filter(SyntaxNodes::isStar)
+                .anyMatch(star -> !RecordPlan.PARTS.contains(
+                        SyntaxNodes.lower(star.path("relation_name").asText())));
+        this.unnamedParts = hasStar ? plan.copied() : Set.of();
         this.wholeValues = RecordTypes.wholeValues(evaluation.decoding());
         evaluation.check(() -> evaluate(RecordTypes.UNDECODABLE, List.of()));
     }
@@ -249,13 +267,61 @@ final class RecordEvaluator {
             rows.clear();
             evaluation.engine().rows(select.sql(), cells -> rows.add(Row.of(cells, plan, select)));
         });
+        if (spellings.hasMasks() || plan.copied().contains(RowEncoding.HEADERS)) {
+            checkRows(records, rows);
+        }
+        query.warnings(WarningKind.TYPE_NOTE).forEach(evaluation.notices()::once);
+        evaluation.notices().skipped(query);
+        return rows;
+    }
+
+    private void checkRows(List<ConsumerRecord<byte[], byte[]>> records, List<Row> rows) {
+        var byPlace = Multimaps.index(rows, row -> Map.entry(row.partition(), row.offset()));
+        for (ConsumerRecord<byte[], byte[]> source : records) {
+            List<Row> own = byPlace.get(Map.entry(source.partition(), source.offset()));
+            if (!own.isEmpty()) {
+                requireHeaderNames(source);
+                requireMasked(source, own);
+            }
+        }
+    }
+
+    private void requireHeaderNames(ConsumerRecord<byte[], byte[]> source) {
+        if (plan.copied().contains(RowEncoding.HEADERS)
+                && HeaderNames.copyProblem(source.headers().toArray()).isPresent()) {
+            throw new QueryException(
+                    QueryException.Kind.BAD_VALUE,
+                    "The name of a header is not UTF-8, and a copy would change it. Do not select the headers",
+                    null);
+        }
+    }
+
+    private void requireMasked(ConsumerRecord<byte[], byte[]> source, List<Row> rows) {
+        if (!spellings.hasMasks()) {
+            return;
+        }
+        List<JsonLeaf> passed = unnamedTexts(source);
+        var copies = masked.copiesIn(wholeValues.apply(source), passed);
         for (Row row : rows) {
             spellings.requireMasked(row.key());
             spellings.requireMasked(row.value());
+            masked.requireNoCopy(copies, row.key(), List.of());
+            masked.requireNoCopy(copies, row.value(), passed);
         }
-        query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
-        evaluation.notices().skipped(query);
-        return rows;
+    }
+
+    /** Decodes leniently, so that the texts within an encoded key are found too. */
+    private List<JsonLeaf> unnamedTexts(ConsumerRecord<byte[], byte[]> source) {
+        List<JsonLeaf> texts = new ArrayList<>();
+        if (unnamedParts.contains(RowEncoding.KEY) && source.key() != null) {
+            texts.add(new JsonLeaf(List.of(RowEncoding.KEY), Utils.utf8(source.key()), true));
+        }
+        for (Header header : source.headers()) {
+            if (unnamedParts.contains(RowEncoding.HEADERS) && header.value() != null) {
+                texts.add(new JsonLeaf(List.of(RowEncoding.HEADERS, header.key()), Utils.utf8(header.value()), true));
+            }
+        }
+        return texts;
     }
 
     private Select statement() {

@@ -1,5 +1,7 @@
 package io.millrace.sql.continuous;
 
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
 import io.millrace.sql.Query;
 import io.millrace.sql.QueryException;
 import io.millrace.sql.RecordSource;
@@ -21,6 +23,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.jspecify.annotations.Nullable;
 
 /** Runs a query on the records of one window, with the types of these records only. */
 final class WindowEvaluator {
@@ -29,6 +32,11 @@ final class WindowEvaluator {
 
     private static final int CHUNK_BYTES = 1 << 20;
     private static final int CHECKED_RECORDS_MAX = 1_000;
+
+    /** The characters of the copies of masked values that are held at a time. */
+    private static final int COPY_CHARACTERS_MAX = 4 << 20;
+
+    private static final int COPY_OVERHEAD = 200;
 
     private record Place(int partition, long offset) {
         static Place of(ConsumerRecord<?, ?> entry) {
@@ -42,6 +50,7 @@ final class WindowEvaluator {
     private final TableUse table;
     private final Set<List<String>> impliedFields;
     private final FieldSpellings spellings;
+    private final MaskedValues masked;
     private boolean hasCheckedFields;
 
     WindowEvaluator(Evaluation evaluation, Query parsed) {
@@ -51,6 +60,8 @@ final class WindowEvaluator {
         this.table = parsed.tables().getFirst();
         this.spellings = new FieldSpellings(parsed.tree(), table.paths());
         this.impliedFields = RecordPlan.impliedFields(parsed.tree().findParents("relation_name"));
+        this.masked =
+                new MaskedValues(spellings.masks(), Stream.concat(table.paths().stream(), impliedFields.stream()));
         evaluation.check(() -> query.runOnPart(_ -> RecordSource.of(List.of()), () -> store(0, 0)));
     }
 
@@ -66,7 +77,7 @@ final class WindowEvaluator {
             query.warnings(WarningKind.MISSING_FIELD).stream()
                     .filter(warning -> !warning.contains(RecordPlan.PLACEHOLDER))
                     .forEach(evaluation.notices()::missingField);
-            query.warnings(WarningKind.UNEXPECTED_TYPE).forEach(evaluation.notices()::once);
+            query.warnings(WarningKind.TYPE_NOTE).forEach(evaluation.notices()::once);
             evaluation.notices().skipped(query);
         }
         evaluation
@@ -162,6 +173,9 @@ final class WindowEvaluator {
         query.forgetTypes();
         try {
             query.runOnPart(_ -> records, work);
+            if (spellings.hasMasks()) {
+                requireMasked(records);
+            }
         } catch (QueryException e) {
             String message = String.valueOf(e.getMessage());
             List<String> missing = impliedFields.stream()
@@ -191,8 +205,33 @@ final class WindowEvaluator {
                 .engine()
                 .execute("CREATE OR REPLACE TEMP TABLE %s AS SELECT %s::VARCHAR AS k, %s AS v, %s::VARCHAR AS h FROM %s"
                         .formatted(ROWS, key, ResultRows.jsonObject(fields), headers, rows.relation()));
-        if (spellings.hasMasks()) {
-            evaluation.engine().rows("SELECT k, v FROM " + ROWS, row -> row.forEach(spellings::requireMasked));
+    }
+
+    /** A row does not name its records, so each is compared with the copies in all records. */
+    private void requireMasked(RecordSource records) {
+        forEachCell(spellings::requireMasked);
+        var wholeValues = RecordTypes.wholeValues(evaluation.decoding());
+        SetMultimap<String, MaskedValues.Copy> copies = LinkedHashMultimap.create();
+        long characters = 0;
+        try (RecordSource.Cursor all = records.open()) {
+            var entry = all.next();
+            while (entry != null) {
+                var found = masked.copiesIn(wholeValues.apply(entry), List.of());
+                copies.putAll(found);
+                characters += found.entries().stream()
+                        .mapToLong(copy -> copy.getKey().length() + COPY_OVERHEAD)
+                        .sum();
+                entry = all.next();
+                if (characters > (entry == null ? 0 : COPY_CHARACTERS_MAX)) {
+                    forEachCell(cell -> masked.requireNoCopy(copies, cell, List.of()));
+                    copies.clear();
+                    characters = 0;
+                }
+            }
         }
+    }
+
+    private void forEachCell(Consumer<@Nullable String> action) {
+        evaluation.engine().rows("SELECT k, v FROM " + ROWS, row -> row.forEach(action));
     }
 }

@@ -38,7 +38,7 @@ public final class SyntaxNodes {
     }
 
     /** Returns the names or aliases of all tables and subqueries in FROM clauses, in lower case. */
-    static Set<String> tableNames(JsonNode tree) {
+    public static Set<String> tableNames(JsonNode tree) {
         return descendants(tree)
                 .filter(node -> node.has("table_name") || (node.has("subquery") && !node.has("class")))
                 .map(table ->

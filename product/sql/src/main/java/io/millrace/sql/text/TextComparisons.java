@@ -115,7 +115,12 @@ public final class TextComparisons {
         return conflict(comparison, examples(compared, TextContents::times), constants, (one, other) -> {
                     TimeLayout layout = TimeLayout.of(one).orElseThrow();
                     Optional<TimeLayout> second = TimeLayout.of(other);
-                    return (comparison.isBound() && constants.contains(other) && layout.startsWith(other))
+                    // As text, a day lies before all its times. That is wrong only for its very start.
+                    boolean isBound = comparison.isBound()
+                            || (comparison.isOrdered()
+                                    && compared.stream()
+                                            .allMatch(field -> field.contents().lacksMidnightOf(other)));
+                    return (isBound && constants.contains(other) && layout.startsWith(other))
                             || second.filter(comparison.isOrdered() ? layout::sortsWith : layout::matches)
                                     .isPresent();
                 })

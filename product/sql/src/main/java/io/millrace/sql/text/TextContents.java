@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
@@ -16,6 +17,9 @@ public final class TextContents {
 
     /** More layouts than times that sort together can have. */
     private static final int LAYOUTS_MAX = 100;
+
+    /** The days of a hundred years. */
+    private static final int MIDNIGHTS_MAX = 36_525;
 
     private static final CharMatcher DIGIT = CharMatcher.inRange('0', '9');
     private static final CharMatcher NUMERAL = DIGIT.or(CharMatcher.anyOf(".,"));
@@ -38,6 +42,7 @@ public final class TextContents {
 
     private final Map<String, String> numbers = new ConcurrentHashMap<>();
     private final Map<TimeLayout, String> times = new ConcurrentHashMap<>();
+    private final Set<String> midnights = ConcurrentHashMap.newKeySet();
     private final LongAdder numberCount = new LongAdder();
     private final LongAdder otherCount = new LongAdder();
     private volatile @Nullable String unsortableTime;
@@ -63,8 +68,20 @@ public final class TextContents {
         }
         otherCount.increment();
         if (mayMatch) {
-            TimeLayout.of(text).ifPresent(layout -> keep(times, layout, text));
+            TimeLayout.of(text).ifPresent(layout -> {
+                keep(times, layout, text);
+                if (layout.isMidnight(text) && midnights.size() < MIDNIGHTS_MAX) {
+                    midnights.add(text.substring(0, TimeLayout.DATE.length()));
+                }
+            });
         }
+    }
+
+    /** Returns true if the text is a day such as 2026-01-31, and no time is exactly its start. */
+    boolean lacksMidnightOf(String day) {
+        return numberLayout(day).equals(TimeLayout.DATE)
+                && midnights.size() < MIDNIGHTS_MAX
+                && !midnights.contains(day);
     }
 
     private static <T> void keep(Map<T, String> examples, T layout, String text) {

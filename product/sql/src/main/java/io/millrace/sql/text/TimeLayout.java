@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  * @param zone empty if the text has none
  */
 record TimeLayout(String start, int fractionDigits, int significantDigits, String zone) {
-    private static final String DATE = "0000-00-00";
+    static final String DATE = "0000-00-00";
     private static final Pattern ZONE = Pattern.compile(" ?([+-][\\d:]+|[A-Z]{1,4})( [A-Z]{3,4}|\\[.*])?");
     private static final Pattern OFFSET = Pattern.compile(" ?[+-](?!00(:?00)?$).*");
 
@@ -43,6 +43,12 @@ record TimeLayout(String start, int fractionDigits, int significantDigits, Strin
 
     private static boolean isDigit(String text, int index) {
         return index < text.length() && Character.isDigit(text.charAt(index));
+    }
+
+    /** @param text has this layout */
+    boolean isMidnight(String text) {
+        return significantDigits == 0
+                && start.regionMatches(DATE.length(), text, DATE.length(), start.length() - DATE.length());
     }
 
     /** Returns true if texts of the two layouts are equal exactly if their times are. */

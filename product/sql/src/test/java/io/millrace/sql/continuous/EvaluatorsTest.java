@@ -3,12 +3,18 @@ package io.millrace.sql.continuous;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.millrace.formats.Decoding;
 import io.millrace.formats.RecordDecoding;
+import io.millrace.formats.registry.RegistryClient;
+import io.millrace.formats.registry.RegistryResponse;
+import io.millrace.formats.registry.SchemaCache;
 import io.millrace.sql.Engine;
 import io.millrace.sql.Query;
 import io.millrace.sql.RecordSource;
 import io.millrace.sql.spill.SpillFiles;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +24,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.common.utils.Utils;
@@ -89,6 +96,15 @@ class EvaluatorsTest {
                 .containsExactly("0 A {'key':'a'} [origin]", "1 null {'key':null} [origin]");
         assertThat(run("SELECT key, sha256(value.email) AS customer FROM t", records((String) null)))
                 .containsExactly("0 k0 null []");
+    }
+
+    @Test
+    void copiesNoHeaderWhoseNameIsNotUtf8() {
+        var records = records("{'n':1}");
+        records.getFirst().headers().add(new RecordHeader(ByteBuffer.wrap(new byte[] {-1}), null));
+        assertThatThrownBy(() -> run("FROM t", records)).hasMessageContaining("not UTF-8");
+        assertThat(run("FROM t WHERE value.n > 1", records)).isEmpty();
+        assertThat(run("SELECT key, value FROM t", records)).hasSize(1);
     }
 
     @Test
@@ -338,6 +354,31 @@ class EvaluatorsTest {
     }
 
     @Test
+    void givesOldRecordsTheDefaultsOfTheLatestVersion() {
+        String start = "{\"type\":\"record\",\"name\":\"R\",\"fields\":[{\"name\":\"n\",\"type\":\"int\"}";
+        String added = ",{\"name\":\"unit\",\"type\":\"string\",\"default\":\"EUR\"}";
+        var cache = new SchemaCache(new RegistryClient(request -> new RegistryResponse(
+                200,
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("subject", "t-value")
+                        .put("version", 2)
+                        .put("id", 2)
+                        .put("schema", start + (request.target().endsWith("1") ? "" : added) + "]}")
+                        .toString())));
+        var decoding = new RecordDecoding(cache, Decoding.AUTO, Decoding.AUTO);
+        var withSchemas = new Evaluation(engine, decoding, false, false, Path.of(""), evaluation.notices());
+        var records = records("\0\0\0\0\1\2");
+        Query query = Query.parse(engine, "SELECT value.n, value.unit FROM t WHERE value.unit = 'EUR'");
+
+        new RecordEvaluator(withSchemas, query).run(records, this::send, letters::add);
+        new WindowEvaluator(withSchemas, query).run(RecordSource.of(records), 0, 1_000, this::send);
+
+        assertThat(sent).hasSize(2).allMatch(row -> row.contains("'n':1,'unit':'EUR'"));
+        assertThat(told).isEmpty();
+    }
+
+    @Test
     void warnsOfTypesInAnyRecordOfTheBatch() {
         run("SELECT value.a.b FROM t", records("{'a':null}", "{'a':null}", "{'a':1}"));
         run("SELECT value.l FROM t", records("{'l':['a']}", "{'l':[1]}", "{'l':['a',1]}"));
@@ -417,6 +458,60 @@ class EvaluatorsTest {
                 .hasMessageContaining("would stay as it is")
                 .hasMessageNotContaining("Email_1")
                 .hasMessageNotContaining("a@b");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "struct_update(value, email := sha256(value.email)) AS value",
+                "struct_update(value, email := '*') AS value",
+                "value.* EXCLUDE (email)",
+                "json_merge_patch(to_json(value), '{\"email\":null}') AS value"
+            })
+    void maskLeavesNoCopyOfItsValueReadable(String mask) {
+        var lenient = new Evaluation(engine, evaluation.decoding(), true, true, Path.of(""), evaluation.notices());
+        Query query = Query.parse(engine, "SELECT " + mask + " FROM t");
+        var records = records(
+                "{'email':'a@x','billing':{'email':'a@x'}}",
+                "{'email':'a@x','emailAddress':'A@X'}",
+                "{'email':'a@x','notes':[{'text':'Write to a@x'}]}",
+                "{'email':'a@x','billing':{'email':'shop@y'}}");
+
+        new RecordEvaluator(lenient, query).run(records, this::send, letters::add);
+        expectLetters("0 FAILED", "1 FAILED", "2 FAILED");
+        new WindowEvaluator(lenient, query)
+                .runWithoutFailing(RecordSource.of(records), 0, 1_000, this::send, letters::add);
+        expectLetters("0 FAILED", "1 FAILED", "2 FAILED");
+
+        assertThat(sent).hasSize(2).allMatch(row -> row.contains("shop@y") && !row.contains("a@x"));
+        assertThatThrownBy(() -> run(query.text(), records.subList(0, 1)))
+                .hasMessageContainingAll("value.email", "value.billing.email")
+                .hasMessageNotContaining("a@x");
+    }
+
+    @Test
+    void maskStopsAtItsValueInHeadersThatAStarCopies() {
+        var records = records("{'email':'a@x'}");
+        records.getFirst().headers().add("user", Utils.utf8("a@x"));
+        String mask = "struct_update(value, email := '*') AS value";
+        assertThatThrownBy(() -> run("SELECT * REPLACE (" + mask + ") FROM t", records))
+                .hasMessageContaining("headers.user");
+        assertThat(run("SELECT key, headers, " + mask + " FROM t", records)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
+            value.* EXCLUDE (id, country) => {'id':1,'country':'DE','item':{'id':1,'country':'DE'},'n':1}
+            value.* EXCLUDE (name) => {'name':'Ann Smith','product':{'name':'Tea'}}
+            value.* EXCLUDE (state) => {'state':'delivered','text':'It was delivered'}
+            value.* EXCLUDE (sent, n) => {'sent':'2026-01-31','paid':'2026-01-31','n':1234567890,'m':1234567890}
+            value.* EXCLUDE (email), value.email AS contact => {'email':'a@x'}
+            value.* REPLACE (lower(value.email) AS email) => {'email':'A@x','billing':{'email':'A@x'}}
+            struct_update(value, email := '*', login := value.login) AS value => {'email':'a@x','login':'a@x'}
+            struct_update(value.after, email := '*') AS value => {'after':{'email':'a@x'},'before':{'email':'a@x'}}
+            """)
+    void maskAcceptsValuesThatAreEqualByChanceOrKeptByName(String columns, String value) {
+        assertThat(run("SELECT " + columns + " FROM t", records(value))).hasSize(1);
     }
 
     @Test

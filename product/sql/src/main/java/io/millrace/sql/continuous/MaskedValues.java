@@ -1,0 +1,140 @@
+package io.millrace.sql.continuous;
+
+import com.google.common.base.CharMatcher;
+import com.google.common.collect.LinkedHashMultimap;
+import com.google.common.collect.SetMultimap;
+import io.millrace.formats.schema.SchemaJson;
+import io.millrace.sql.QueryException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops a row that still has the value of a masked field, in a field that the query passes on without naming it. Short values such as 1 and DE
+ * are equal by chance, so they do not count.
+ */
+final class MaskedValues {
+    private static final int WORD_LENGTH_MIN = 3;
+    private static final int NUMBER_LENGTH_MIN = 6;
+    private static final int IDENTIFYING_LENGTH_MIN = 8;
+
+    /** Limits the masked values of one record that are also searched within other texts, and the masked fields for one value. */
+    private static final int SEARCHED_MAX = 100;
+
+    private static final CharMatcher LETTER = CharMatcher.forPredicate(Character::isLetter);
+    private static final Pattern DATE = Pattern.compile("\\d{4}-\\d\\d-\\d\\d");
+
+    /** A field of the input that has the value of a masked one. */
+    record Copy(JsonLeaf masked, JsonLeaf field) {}
+
+    private final Set<String> masks;
+    private final Set<List<String>> named;
+
+    /** The masks of lambdas and patches have no known path, so they stand for their name at any depth. */
+    private final Set<String> masksWithoutPath;
+
+    /** @param named the paths that the query has */
+    MaskedValues(Set<String> masks, Stream<List<String>> named) {
+        this.masks = masks;
+        this.named =
+                named.filter(path -> path.getFirst().equals(RowEncoding.VALUE)).collect(Collectors.toSet());
+        this.masksWithoutPath = new HashSet<>(masks);
+        this.named.forEach(path -> masksWithoutPath.remove(FieldSpellings.letters(path.getLast())));
+    }
+
+    /**
+     * Returns the copies in one record, by their text.
+     *
+     * @param passed the key and the headers, if a star copies them
+     */
+    SetMultimap<String, Copy> copiesIn(@Nullable String value, List<JsonLeaf> passed) {
+        List<JsonLeaf> fields = new ArrayList<>(JsonLeaf.allOf(value));
+        SetMultimap<String, JsonLeaf> masked = LinkedHashMultimap.create();
+        fields.stream().filter(this::isMasked).forEach(field -> masked.put(field.text(), field));
+        List<JsonLeaf> searched = masked.values().stream()
+                .filter(MaskedValues::isIdentifying)
+                .limit(SEARCHED_MAX)
+                .toList();
+        fields.addAll(passed);
+        SetMultimap<String, Copy> copies = LinkedHashMultimap.create();
+        for (JsonLeaf field : fields) {
+            Stream.concat(masked.get(field.text()).stream().limit(SEARCHED_MAX), searched.stream())
+                    .filter(secret -> reveals(field, secret) && !named.contains(field.path()))
+                    .forEach(secret -> copies.put(field.text(), new Copy(secret, field)));
+        }
+        return copies;
+    }
+
+    private boolean isMasked(JsonLeaf field) {
+        String name = field.name();
+        return masks.contains(name) && (masksWithoutPath.contains(name) || named.contains(field.path()));
+    }
+
+    private static boolean reveals(JsonLeaf field, JsonLeaf secret) {
+        String text = secret.text();
+        if (!field.text().contains(text) || field.path().equals(secret.path())) {
+            return false;
+        }
+        return isIdentifying(secret)
+                || (field.name().contains(secret.name())
+                        && text.length() >= (LETTER.matchesAnyOf(text) ? WORD_LENGTH_MIN : NUMBER_LENGTH_MIN));
+    }
+
+    /** Addresses, full names and long codes identify someone. Single words, amounts and times also recur in unrelated fields. */
+    private static boolean isIdentifying(JsonLeaf secret) {
+        String text = secret.text();
+        return text.indexOf('@') > 0
+                || (secret.isText()
+                        && text.length() >= IDENTIFYING_LENGTH_MIN
+                        && text.chars().anyMatch(c -> c == ' ' || Character.isDigit(c))
+                        && !DATE.matcher(text).lookingAt());
+    }
+
+    /** @throws QueryException if the row has one of the copies, and has changed or dropped its masked field */
+    void requireNoCopy(SetMultimap<String, Copy> copies, @Nullable String row, List<JsonLeaf> passed) {
+        if (copies.isEmpty()) {
+            return;
+        }
+        List<JsonLeaf> fields =
+                Stream.concat(JsonLeaf.allOf(row).stream(), passed.stream()).toList();
+        // A change of the case or the type hides nothing.
+        Set<JsonLeaf> kept = fields.stream().map(JsonLeaf::asText).collect(Collectors.toSet());
+        for (JsonLeaf field : fields) {
+            for (Copy copy : copies.get(field.text())) {
+                if (!kept.contains(copy.masked().asText()) && isPassedOn(copy.field(), field)) {
+                    throw refusal(copy);
+                }
+            }
+        }
+    }
+
+    /** The query can move an object that it names, but the steps within that object stay. */
+    private boolean isPassedOn(JsonLeaf input, JsonLeaf output) {
+        List<String> path = input.path();
+        int start = path.size() - 1;
+        while (start > 1 && !named.contains(path.subList(0, start))) {
+            start--;
+        }
+        List<String> steps = path.subList(start, path.size());
+        return output.path().size() >= steps.size()
+                && output.path().reversed().subList(0, steps.size()).equals(steps.reversed());
+    }
+
+    private static QueryException refusal(Copy copy) {
+        String field = SchemaJson.excerpt(String.join(".", copy.field().path()));
+        return new QueryException(
+                QueryException.Kind.BAD_VALUE,
+                "The query masks or changes "
+                        + SchemaJson.excerpt(String.join(".", copy.masked().path())) + ", but " + field
+                        + " has the same value and would stay as it is. Mask that too, or select only the fields that may be copied. "
+                        + (copy.field().path().getFirst().equals(RowEncoding.VALUE)
+                                ? "To keep it, name it in the query, as in struct_update(value, a := value.a)"
+                                : "To keep it, select key, value and headers by their names instead of *"),
+                null);
+    }
+}

@@ -19,8 +19,20 @@ public record CsvSettings(
         List<String> columns,
         @Nullable Character decimalMark,
         @Nullable String nullMarker,
-        @Nullable String keyColumn) {
+        @Nullable String keyColumn,
+        Totals totals) {
+    /** The treatment of rows that look like the totals of others. */
+    public enum Totals {
+        refuse,
+        skip,
+        keep
+    }
+
     public CsvSettings {
         columns = List.copyOf(columns);
+    }
+
+    public CsvSettings withTotals(Totals other) {
+        return new CsvSettings(separator, encoding, skippedLines, columns, decimalMark, nullMarker, keyColumn, other);
     }
 }

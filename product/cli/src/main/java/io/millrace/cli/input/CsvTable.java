@@ -11,10 +11,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the header and the rows of CSV, for {@code produce} and for {@code sql}. It passes over a title, empty rows, rules and totals. */
+/** Reads the header and the rows of CSV, for {@code produce} and for {@code sql}. It passes over a title, empty rows and rules. */
 public final class CsvTable {
     static final String HEADER_ADVICE = ". If lines stand above the header, add --skip-lines N";
 
@@ -25,6 +26,7 @@ public final class CsvTable {
     private final CsvSettings settings;
     private final @Nullable Predicate<String> isField;
     private final int maxRowBytes;
+    private final Matcher rule = RULE.matcher("");
     private final CsvTotals totals = new CsvTotals();
     private @Nullable CsvRows rows;
     private List<String> names = List.of();
@@ -141,23 +143,38 @@ public final class CsvTable {
     public @Nullable List<String> next() throws IOException {
         for (List<String> row = read(); row != null; row = read()) {
             if (names.size() > 1
-                    && RULE.matcher(row.getFirst()).matches()
+                    && rule.reset(row.getFirst()).matches()
                     && row.stream().allMatch(RULE.asMatchPredicate())) {
                 continue;
             }
             checkShape(row);
             long line = line();
-            if (totals.isLabelledTotal(row) || (totals.hasOnlySums(row) && isLast(line))) {
+            if (isTotal(row, line)) {
                 firstTotalLine = totalRows++ == 0 ? line : firstTotalLine;
                 continue;
             }
-            totals.add(row);
             if (row.size() < names.size() && shortRows++ == 0) {
                 firstShortLine = line;
             }
             return row;
         }
         return null;
+    }
+
+    /** Sums cannot prove that a row is no data, so the user decides. */
+    private boolean isTotal(List<String> row, long line) throws IOException {
+        if (settings.totals() == CsvSettings.Totals.keep) {
+            return false;
+        }
+        if (!totals.isLabelledTotal(row) && !(totals.hasOnlySums(row) && isLast(line))) {
+            totals.add(row);
+            return false;
+        }
+        if (settings.totals() == CsvSettings.Totals.refuse) {
+            throw new RecordFormatException("it looks like the totals of the rows above it. Add --totals skip to leave"
+                    + " out such rows, or --totals keep to read them as data");
+        }
+        return true;
     }
 
     private boolean isLast(long line) throws IOException {

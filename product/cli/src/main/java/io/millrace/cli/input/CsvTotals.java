@@ -4,6 +4,7 @@ import com.google.common.base.CharMatcher;
 import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Recognizes rows of totals by adding up the rows above them. A label alone is not enough, because "Total" is also a name. */
@@ -25,6 +26,7 @@ final class CsvTotals {
     /** A total is rounded to its own digits, and so is each cell that it sums. */
     private static final double TOLERANCE = 1e-3;
 
+    private final Matcher label = LABEL.matcher("");
     private final Sums all = new Sums();
     private Sums section = new Sums();
     private boolean hasRowWithoutFirstCell;
@@ -34,12 +36,12 @@ final class CsvTotals {
         private final List<double[]> columns = new ArrayList<>();
         private long rows;
 
-        void add(int index, CsvNumber number) {
+        void add(int index, double withPoint, double withComma) {
             while (columns.size() <= index) {
                 columns.add(new double[2]);
             }
-            columns.get(index)[0] += approximate(number, '.');
-            columns.get(index)[1] += approximate(number, ',');
+            columns.get(index)[0] += withPoint;
+            columns.get(index)[1] += withComma;
         }
 
         boolean has(int index, String cell) {
@@ -70,16 +72,17 @@ final class CsvTotals {
 
     /** Returns true for a row that has a label such as "Total", no other text, and a sum of all rows or of those since the last total. */
     boolean isLabelledTotal(List<String> row) {
-        String first = row.stream()
-                .filter(cell -> !cell.isBlank())
-                .findFirst()
-                .orElse("")
-                .strip();
+        String first = "";
+        for (int i = 0; i < row.size() && first.isEmpty(); i++) {
+            first = row.get(i).strip();
+        }
         if (!LETTER.matchesAnyOf(first)) {
             return false;
         }
-        boolean isLabel = LABEL.matcher(first).matches();
-        if (!(isLabel || LABEL_WITH_NAME.matcher(first).matches())
+        boolean isLabel = label.reset(first).matches();
+        if (!(isLabel
+                        || (first.indexOf(' ') > 0
+                                && LABEL_WITH_NAME.matcher(first).matches()))
                 || row.stream()
                                 .filter(cell -> !cell.isBlank() && !amount(cell).isValid())
                                 .count()
@@ -110,12 +113,39 @@ final class CsvTotals {
         all.rows++;
         section.rows++;
         for (int i = 0; i < row.size(); i++) {
-            CsvNumber number = amount(row.get(i));
+            String cell = row.get(i);
+            if (cell.isEmpty() || Character.isLetter(cell.charAt(0))) {
+                continue;
+            }
+            double plain = plainNumber(cell);
+            if (!Double.isNaN(plain)) {
+                add(i, plain, cell.indexOf('.') < 0 ? plain : Double.NaN);
+                continue;
+            }
+            CsvNumber number = amount(cell);
             if (number.isValid()) {
-                all.add(i, number);
-                section.add(i, number);
+                add(i, approximate(number, '.'), approximate(number, ','));
             }
         }
+    }
+
+    private void add(int column, double withPoint, double withComma) {
+        all.add(column, withPoint, withComma);
+        section.add(column, withPoint, withComma);
+    }
+
+    /** Reads digits with up to two decimal places, which most cells are, without an object. Returns NaN for all other text. */
+    private static double plainNumber(String cell) {
+        int point = cell.indexOf('.');
+        int places = point < 0 ? 0 : cell.length() - point - 1;
+        double digits = point == cell.length() - 1 || places > 2 ? Double.NaN : 0;
+        for (int i = 0; i < cell.length() && !Double.isNaN(digits); i++) {
+            char next = cell.charAt(i);
+            if (i != point) {
+                digits = next >= '0' && next <= '9' ? 10 * digits + (next - '0') : Double.NaN;
+            }
+        }
+        return digits / Math.powExact(10, Math.min(places, 2));
     }
 
     private static CsvNumber amount(String cell) {

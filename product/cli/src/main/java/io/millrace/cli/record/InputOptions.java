@@ -84,6 +84,12 @@ final class InputOptions {
     String nullMarker;
 
     @Option(
+            names = "--totals",
+            paramLabel = "ACTION",
+            description = "In CSV: skip or keep the rows that look like totals. Default: refuse them.")
+    CsvSettings.Totals totals = CsvSettings.Totals.refuse;
+
+    @Option(
             names = "--separator",
             paramLabel = "CHAR",
             description = "In CSV: the character between cells, or tab. Default: as in the header.")
@@ -138,6 +144,7 @@ final class InputOptions {
                 format() != Format.json || timeField == null,
                 "With --format json, each object has its own timestamp. If the objects are the values, use --time-field"
                         + " with --format array, or with --format text for one object per line.");
+        require(format() == Format.csv || totals == CsvSettings.Totals.refuse, "--totals needs --format csv.");
         require(timeField == null || !timeField.isEmpty(), "--time-field must have at least one character.");
         require(keyField == null || !keyField.isEmpty(), "--key-field must have at least one character.");
         require(
@@ -265,7 +272,8 @@ final class InputOptions {
         if (decimalMark != null) {
             mark = decimalMark == DecimalMark.comma ? ',' : '.';
         }
-        return new CsvSettings(separatorCharacter(), charset(), skippedLines, columns, mark, nullMarker, keyField);
+        return new CsvSettings(
+                separatorCharacter(), charset(), skippedLines, columns, mark, nullMarker, keyField, totals);
     }
 
     private @Nullable Character separatorCharacter() {

@@ -1,6 +1,7 @@
 package io.millrace.cli.sql;
 
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.EnumMultiset;
 import com.google.common.collect.Multiset;
 import io.millrace.cli.input.CsvNumber;
@@ -37,6 +38,9 @@ final class CsvColumn {
     /** Times that DuckDB reads as they are, on days that every month has. They skip the slow parser of all other notations. */
     private static final Pattern PLAIN_TIME = Pattern.compile(
             "[1-9]\\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\\d|2[0-8])(?:[T ](?:[01]\\d|2[0-3]):[0-5]\\d:[0-5]\\d(?:\\.\\d{1,6})?Z?)?");
+
+    private static final CharMatcher PLAIN_DIGITS =
+            CharMatcher.inRange('0', '9').or(CharMatcher.is('.'));
 
     /** Postal codes and telephone numbers. */
     private static final Pattern CODE = Pattern.compile("0\\d+|\\+\\d{8,}|\\+\\d{1,3}( \\d{3}){3,}");
@@ -127,6 +131,11 @@ final class CsvColumn {
         }
     }
 
+    /** Returns true if other columns can show the decimal mark or the order of day and month. */
+    boolean dependsOnOthers() {
+        return count(Kind.TWO_NUMBERS) > 0 || firstUnclearDate != null;
+    }
+
     String firstCell() {
         return first == null ? "" : first.text();
     }
@@ -134,7 +143,7 @@ final class CsvColumn {
     private Kind kind(String text, Supplier<String> place) {
         CsvNumber number = CsvNumber.of(text);
         if (number.isValid()) {
-            return CODE.matcher(text).matches() ? Kind.CODE : kind(number, text);
+            return text.charAt(0) <= '0' && CODE.matcher(text).matches() ? Kind.CODE : kind(number, text);
         }
         if (PLAIN_TIME.matcher(text).matches()) {
             return text.endsWith("Z") ? Kind.WITH_OFFSET : kindOfLocalTime(text);
@@ -269,6 +278,9 @@ final class CsvColumn {
         return new Reading(
                 type,
                 cell -> {
+                    if (mark == '.' && PLAIN_DIGITS.matchesAllOf(cell)) {
+                        return cell;
+                    }
                     BigDecimal value = CsvNumber.of(cell.strip()).with(mark);
                     return value == null ? cell : value.toPlainString();
                 },

@@ -2,6 +2,7 @@ package io.millrace.cli.sql;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import com.google.common.base.Enums;
 import io.millrace.cli.input.CsvSettings;
 import io.millrace.sql.QueryException;
 import java.nio.charset.Charset;
@@ -25,6 +26,7 @@ record CsvOptions(Map<String, JsonNode> given) {
             "timestampformat",
             "types",
             "all_varchar",
+            "totals",
             "filename");
 
     /** The reader always examines all rows, accepts any line ends, and matches the columns of several files by name. */
@@ -34,6 +36,8 @@ record CsvOptions(Map<String, JsonNode> given) {
     private static final List<Map.Entry<String, String>> ADVICE = List.of(
             Map.entry("--skip-lines N", "skip = N"),
             Map.entry("--skip-lines", "skip = N"),
+            Map.entry("--totals skip", "totals = 'skip'"),
+            Map.entry("--totals keep", "totals = 'keep'"),
             Map.entry("--columns", "names = ['a', 'b']"),
             Map.entry("--separator", "delim = ';'"),
             Map.entry("--encoding windows-1252", "encoding = 'windows-1252'"));
@@ -64,7 +68,15 @@ record CsvOptions(Map<String, JsonNode> given) {
         }
         int skipped = option("skip").asInt() + (!names.isEmpty() && isSet("header") ? 1 : 0);
         Character separator = character(given.containsKey("sep") ? "sep" : "delim");
-        return new CsvSettings(separator, charset(), skipped, names, decimalMark(), null, null);
+        return new CsvSettings(separator, charset(), skipped, names, decimalMark(), null, null, totals());
+    }
+
+    private CsvSettings.Totals totals() {
+        String action = option("totals").asText(CsvSettings.Totals.refuse.name());
+        return Enums.getIfPresent(CsvSettings.Totals.class, action)
+                .toJavaUtil()
+                .orElseThrow(
+                        () -> QueryException.invalid("totals must be 'skip' or 'keep', but it is '" + action + "'."));
     }
 
     @Nullable

@@ -1,5 +1,6 @@
 package io.millrace.cli.sql;
 
+import io.millrace.cli.input.CsvSettings;
 import io.millrace.cli.input.CsvTable;
 import io.millrace.cli.input.RecordFormatException;
 import io.millrace.cli.input.UnpackedInput;
@@ -16,7 +17,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.DateTimeException;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -65,7 +66,9 @@ final class CsvView {
         }
         List<String> versions = files.stream().map(CsvView::version).toList();
         if (!versions.equals(loadedVersions)) {
-            new Load(files).run();
+            if (!new Load(files, reference::mayRead).run()) {
+                new Load(files, _ -> true).run();
+            }
             loadedVersions = versions;
         }
     }
@@ -87,18 +90,22 @@ final class CsvView {
 
     private final class Load {
         private final List<String> files;
+        private final Predicate<String> isRead;
         private final TimeValues times = new InputNotation().times();
         private final Map<String, Integer> indexes = new LinkedHashMap<>();
         private final List<CsvColumn> columns = new ArrayList<>();
         private final Set<String> notes = new LinkedHashSet<>();
         private boolean hasCommaSeparator = true;
 
-        Load(List<String> files) {
+        /** @param isRead tests the name of a column. The others are NULL, which saves most of the time */
+        Load(List<String> files, Predicate<String> isRead) {
             this.files = files;
+            this.isRead = isRead;
         }
 
-        void run() {
-            read((file, table, cells) -> {
+        /** Returns false if it needs the columns that it has left out, in order to understand the others. */
+        boolean run() {
+            read(options.settings(), (file, table, cells) -> {
                 for (int i = 0; i < cells.length; i++) {
                     String cell = cells[i];
                     if (cell != null && !cell.isBlank()) {
@@ -110,6 +117,9 @@ final class CsvView {
                 throw QueryException.failed(files.getFirst() + " is empty. It needs at least a header.", null);
             }
             List<String> names = List.copyOf(indexes.keySet());
+            if (!names.stream().allMatch(isRead) && columns.stream().anyMatch(CsvColumn::dependsOnOthers)) {
+                return false;
+            }
             options.requireTypesOf(names);
             Set<Character> marks = new HashSet<>();
             columns.forEach(column -> marks.addAll(column.shownMarks()));
@@ -131,15 +141,21 @@ final class CsvView {
             }
             store(readings, hasFilename, selected);
             notes.forEach(user);
+            return true;
         }
 
         private void store(List<CsvColumn.Reading> readings, boolean hasFilename, List<String> selected) {
             String cellTable = reference.view() + " as text";
             int width = readings.size();
+            CsvSettings settings = options.settings();
+            // The first pass would have refused a row of totals.
+            CsvSettings checked = settings.totals() == CsvSettings.Totals.refuse
+                    ? settings.withTotals(CsvSettings.Totals.keep)
+                    : settings;
             engine.storeTexts(
                     cellTable,
                     selected.size(),
-                    rows -> read((file, _, cells) -> {
+                    rows -> read(checked, (file, _, cells) -> {
                         if (cells.length > width) {
                             throw QueryException.failed(
                                     file + " has changed while it was read. Run the query again.", null);
@@ -198,11 +214,11 @@ final class CsvView {
                     : new CsvColumn.Reading(type.orElse(found.type()), found.plain(), null);
         }
 
-        private void read(RowAction action) {
+        private void read(CsvSettings settings, RowAction action) {
             for (String file : files) {
                 try (var in = new TextInput(
                         new UnpackedInput(Files.newInputStream(Path.of(file)), UnpackedInput.Scrutiny.NONE))) {
-                    read(file, new CsvTable(in, options.settings(), null, ROW_CHARACTERS_MAX), action);
+                    read(file, new CsvTable(in, settings, null, ROW_CHARACTERS_MAX), action);
                 } catch (IOException e) {
                     throw cannotRead(file, e);
                 }
@@ -214,12 +230,18 @@ final class CsvView {
                 List<String> header = table.header();
                 hasCommaSeparator &= table.separator() == ',' && header.size() > 1;
                 int[] targets = new int[header.size()];
-                Arrays.setAll(targets, i -> indexOf(header.get(i).isEmpty() ? "column" + i : header.get(i)));
+                for (int i = 0; i < targets.length; i++) {
+                    String name = header.get(i).isEmpty() ? "column" + i : header.get(i);
+                    int index = indexOf(name);
+                    targets[i] = isRead.test(name) ? index : -1;
+                }
                 for (List<String> row = table.next(); row != null; row = table.next()) {
                     @Nullable String[] cells = new String[columns.size()];
                     for (int i = 0; i < Math.min(targets.length, row.size()); i++) {
                         String cell = row.get(i);
-                        cells[targets[i]] = cell.isEmpty() || nullMarkers.contains(cell.strip()) ? null : cell;
+                        if (targets[i] >= 0 && !cell.isEmpty() && !nullMarkers.contains(cell.strip())) {
+                            cells[targets[i]] = cell;
+                        }
                     }
                     action.accept(file, table, cells);
                 }
@@ -235,7 +257,7 @@ final class CsvView {
         /** The columns of several files are matched by their names. */
         private int indexOf(String name) {
             return indexes.computeIfAbsent(name, _ -> {
-                columns.add(new CsvColumn(name, times, reference.prefersDoubles()));
+                columns.add(new CsvColumn(name, times, reference.prefersDouble(name)));
                 return columns.size() - 1;
             });
         }

@@ -82,7 +82,7 @@ class CsvObjectReaderTest {
     @Test
     void readsTheRowsBeforeTextInAnotherEncoding() throws IOException {
         byte[] csv = "name\nAnn\nZoë\n".getBytes(ISO_8859_1);
-        var latin = new CsvSettings(null, ISO_8859_1, 0, List.of(), null, null, null);
+        var latin = new CsvSettings(null, ISO_8859_1, 0, List.of(), null, null, null, CsvSettings.Totals.refuse);
 
         assertThat(InputSamples.readAll(new CsvObjectReader(new ByteArrayInputStream(csv), DEFAULTS, Map.of(), 100)))
                 .satisfiesExactly(
@@ -94,7 +94,7 @@ class CsvObjectReaderTest {
 
     @Test
     void takesTheLayoutFromOptions() throws IOException {
-        var settings = new CsvSettings(' ', UTF_8, 2, List.of("a", "b"), null, "NULL", null);
+        var settings = new CsvSettings(' ', UTF_8, 2, List.of("a", "b"), null, "NULL", null, CsvSettings.Totals.refuse);
 
         assertThat(read("A \"title\r\n\r\n1 NULL\r\n2", settings, Map.of()))
                 .satisfiesExactly(
@@ -202,7 +202,7 @@ class CsvObjectReaderTest {
     }
 
     private static CsvSettings settings(@Nullable Character decimalMark, @Nullable String keyColumn) {
-        return new CsvSettings(null, UTF_8, 0, List.of(), decimalMark, null, keyColumn);
+        return new CsvSettings(null, UTF_8, 0, List.of(), decimalMark, null, keyColumn, CsvSettings.Totals.refuse);
     }
 
     private static CsvObjectReader reader(String csv, CsvSettings settings, Map<String, FieldKind> kinds) {

@@ -41,8 +41,8 @@ class CsvQueryTest {
             id;n~a;1.200~b;950~c;0,5 => SELECT sum(n) FROM $ => [2150.5]
             id;n~a;1.200~b;950 => SELECT sum(n) FROM read_csv($, decimal_separator = ',') => [2150]
             id;n~a;1.200~b;950 => FROM $ ORDER BY id LIMIT 1 => [a, 1.200]
-            Prices~~id, n~a, 9.50~,~b, 120.00~Total, 129.50 => SELECT max(n), count(*) FROM $ => [120.00, 2]
-            id,n~---,---~a,1~b,2~c,4~,7 => SELECT sum(n) FROM $ => [7]
+            Prices~~id, n~a, 9.50~,~b, 120.00~Total, 129.50 => SELECT max(n), count(*) FROM read_csv($, totals = 'skip') => [120.00, 2]
+            id,n~---,---~a,1~b,2~c,4~,7 => SELECT sum(n) FROM read_csv($, totals = 'skip') => [7]
             id,n~a,1~b,2~c,4~,7~d,1 => SELECT sum(n) FROM $ => [15]
             name,n~Shell,10~BP,20~Total,15 => SELECT sum(n) FROM $ => [45]
             name,id,seat~Shell,1,London~BP,2,London~Total,3,Paris => SELECT count(*) FROM $ => [3]
@@ -62,7 +62,13 @@ class CsvQueryTest {
             day~2026-02-28~2026-01-31 => SELECT max(day) - min(day) FROM $ => [28]
             t~2026-01-28 23:59:59.5~2026-01-29T00:00:00~2026-01-28 => SELECT epoch(max(t) - min(t)), typeof(max(t)) FROM $ => [86400.0, TIMESTAMP]
             film,year,prizes~Alien,1979,1~Heat,1995,0~Total Recall,1990,1 => SELECT count(*) FROM $ => [3]
-            area,year,n~a,2026,100~b,2026,50~Total North,2026,150~c,,1~d,,2~South total,,3 => SELECT sum(n) FROM $ => [153]
+            area,year,n~a,2026,100~b,2026,50~Total North,2026,150~c,,1~d,,2~South total,,3 => SELECT sum(n) FROM read_csv($, totals = 'skip') => [153]
+            name,n~Shell,10~BP,20~Total,30 => SELECT sum(n) FROM read_csv($, totals = 'keep') => [60]
+            n;m~1.200;0,5~950;1,5 => SELECT sum(n) FROM $ => [2150]
+            day,other~01/02/2026,13/02/2026 => SELECT min(day) FROM $ => [2026-02-01]
+            id,n~a,1 => SELECT to_json(p)::VARCHAR FROM $ p => [{"id":"a","n":1}]
+            id,n~a,1 => SELECT #2 FROM $ => [1]
+            q,p~0.1,9.5~0.2,120.25 => SELECT sum(q), median(p) FROM $ => [0.3, 64.875]
             id,n => SELECT count(*) FROM $ => [0]
             """)
     void readsFilesAsPeopleSaveThem(String text, String sql, String row) throws IOException {
@@ -72,6 +78,8 @@ class CsvQueryTest {
     @ParameterizedTest
     @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
             id;n~a;1.200~b;950~c;12.500 => SELECT sum(n) FROM $ => '1.200' in line 2 of => decimal_separator = ','
+            name,n~Shell,10~BP,20~Total,30 => SELECT sum(n) FROM $ => totals = 'skip' => totals = 'keep'
+            id,n~a,1~b,2~c,4~,7 => SELECT count(*) FROM $ => Line 5 => totals = 'skip'
             n~1.200~12.500 => SELECT sum(n) FROM read_csv($) => two meanings => decimal_separator
             id,n~a,1.200~b,950 => SUMMARIZE $ => two meanings => decimal_separator
             id,day~a,01/02/2026 => SELECT min(day) FROM $ => day or the month => dateformat = '%d/%m/%Y'
@@ -110,7 +118,7 @@ class CsvQueryTest {
 
     @Test
     void readsChangedFileAgainAndNamesSkippedLines() throws IOException {
-        CsvQuery query = load("id,n\r\na,1\nb,2\r\n", "SELECT sum(n) FROM $");
+        CsvQuery query = load("id,n\r\na,1\nb,2\r\n", "SELECT sum(n) FROM read_csv($, totals = 'skip')");
         assertThat(rows(query)).containsExactly("[3]");
         assertThat(notes).isEmpty();
 
